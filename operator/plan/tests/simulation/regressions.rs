@@ -163,7 +163,7 @@ fn a_recreated_shop_remembers_that_a_database_is_younger_than_its_last_restore()
         (Event::AddDatabases(vec![ANALYTICS]), UntilQuiet),
         (Event::RecreateShop, Minutes(3)),
     ];
-    assert_eq!(play(Start::TinyWithStandbys, &steps)["restores finished"], 1);
+    assert_eq!(play(Start::TinyWithStandbys, &steps)["restores finished"], 2);
 }
 
 #[test]
@@ -179,6 +179,22 @@ fn a_database_that_is_added_to_a_recreated_and_partly_restored_shop_is_left_out_
     let coverage = play(Start::TinyWithStandbys, &steps);
     assert_eq!(
         ["restores finished", "content transferred"].map(|it| coverage[it]),
+        [1; 2]
+    );
+}
+
+#[test]
+fn a_database_that_was_added_during_an_interrupted_restore_is_still_left_out_after_a_recreation() {
+    let steps = [
+        (Event::RequestRestore, UntilQuiet),
+        (Event::ConfirmRestore, UntilSwitch),
+        (Event::RecreateShop, UntilQuiet),
+        (Event::AddDatabases(vec![ANALYTICS]), UntilQuiet),
+        (Event::RecreateShop, UntilQuiet),
+    ];
+    let coverage = play(Start::Tiny, &steps);
+    assert_eq!(
+        ["restores finished", "analytics transferred"].map(|it| coverage[it]),
         [1; 2]
     );
 }

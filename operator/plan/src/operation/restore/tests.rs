@@ -1,6 +1,7 @@
 use super::*;
 use crate::component::postgres;
 use crate::datastore::View;
+use crate::datastore::postgres::Addition;
 use crate::fixtures::{self, datastores, empty_world, settled, shop_of};
 use crate::observed::{Seen, TaskOutcome};
 
@@ -11,9 +12,12 @@ struct World {
 
 impl World {
     fn new() -> Self {
-        let mut shop = shop_of(
-            "{storage: {buckets: [copies]}, backup: {bucket: copies, keySecretRef: {name: key}, restoreTo: 20270101T120000Z}}",
-        );
+        Self::with("")
+    }
+
+    fn with(sections: &str) -> Self {
+        let backup = "{bucket: copies, keySecretRef: {name: key}, restoreTo: 20270101T120000Z}";
+        let mut shop = shop_of(&format!("storage: {{buckets: [copies]}}\nbackup: {backup}\n{sections}"));
         shop.has_sold = true;
         let mut world = Self {
             seen: settled(&shop, empty_world()),
@@ -259,6 +263,24 @@ fn a_shop_that_sells_stays_open_for_a_load_although_a_replaced_shard_lacks_an_ea
     assert!(!is_closed(&world.shop, &world.seen));
     world.shop.has_sold = false;
     assert!(is_closed(&world.shop, &world.seen));
+}
+
+#[test]
+fn a_recreated_shop_stays_open_for_a_load_although_a_database_was_added_after_its_last_restore() {
+    let mut world = World::with("postgres: {analytics: {}}");
+    world.shop.has_sold = false;
+    let mut report = Report {
+        loaded: world.id(),
+        live: Some("0123abcd".into()),
+        ..Report::default()
+    };
+    world.tell(.., &report);
+    report.live = None;
+    world.tell(2..3, &report);
+    assert!(is_closed(&world.shop, &world.seen), "it is as old as the others");
+    let mut databases = world.shop.datastores.databases.iter_mut();
+    databases.find(|it| it.name == "analytics").unwrap().floor.addition = Some(Addition::InUse);
+    assert!(!is_closed(&world.shop, &world.seen));
 }
 
 #[test]

@@ -3,10 +3,11 @@
 use super::{Sharded, count, path};
 use crate::catalogue::{TIMEOUT, until};
 use crate::files::{imported, read};
-use prometheus::core::Collector;
+use prometheus::Registry;
 use serde_json::{Value, json};
 use shop_product::config::Storage;
 use shop_product::job::expire_history::expire;
+use shop_product::job::move_content::percent_gauge;
 use shop_product::job::seed::seed;
 use shop_product::start::migrate;
 use shop_product::store::document::documents;
@@ -171,7 +172,9 @@ async fn replaced_descriptions_and_old_history_expire_but_not_a_restored_descrip
 #[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_worker_completes_the_transfer_after_which_a_process_needs_the_database() {
     let mut sharded = Sharded::prepared().await;
+    let registry = Registry::new();
     sharded.mover.overlap = Duration::from_millis(200);
+    sharded.mover.percent = percent_gauge(&registry).unwrap();
     let id = sharded.shop.create(json!({})).await;
     let without = Storage {
         content: None,
@@ -180,13 +183,9 @@ async fn a_worker_completes_the_transfer_after_which_a_process_needs_the_databas
     migrate(without.clone(), Instant::now() + TIMEOUT).await.unwrap();
 
     let phases = || {
-        let series = sharded.mover.percent.collect().remove(0);
-        Vec::from_iter(
-            series
-                .get_metric()
-                .iter()
-                .map(|it| it.get_label()[0].value().to_owned()),
-        )
+        let families = registry.gather();
+        let series = families.iter().flat_map(|it| it.get_metric());
+        Vec::from_iter(series.map(|it| it.get_label()[0].value().to_owned()))
     };
     let stop = CancellationToken::new();
     tokio::select! {

@@ -11,8 +11,10 @@ use crate::object::Object;
 use crate::observed::{SyntheticOrder, TaskOutcome};
 use crate::report::{Outcome, Running, report};
 use crate::shop::ValidatedShop;
-use crate::{Observed, Plan, Seen, accepted, component, names};
+use crate::volume::claim_of;
+use crate::{Observed, Plan, Seen, Task, accepted, component, names};
 use k8s_openapi::api::core::v1::Pod;
+use kube::ResourceExt;
 use serde::de::DeserializeOwned;
 use serde_json::{Value, from_value, json};
 use shop_api::ShopDeploymentStatus;
@@ -31,6 +33,8 @@ pub struct World {
     /// The tasks whose keys contain this do not run.
     pub undone: &'static str,
     pub sells: bool,
+    /// The first member of each StatefulSet gets a claim.
+    pub has_claims: bool,
     pub workers: workers::Report,
 }
 
@@ -47,6 +51,7 @@ impl World {
             without_backup: NOTHING,
             undone: NOTHING,
             sells: true,
+            has_claims: false,
             workers: workers::Report::default(),
         }
     }
@@ -75,6 +80,9 @@ impl World {
         self.status = report(&object, Outcome { refused: None, running }, &self.seen, shop.now);
         (self.shop, self.plan) = (shop, plan);
         self.apply();
+        if self.has_claims {
+            self.create_claims();
+        }
         self.run();
         Ok(())
     }
@@ -121,6 +129,21 @@ impl World {
         };
     }
 
+    fn create_claims(&mut self) {
+        let mut claims = self.seen.claims.known().cloned().unwrap_or_default();
+        for set in self.bodies().filter(|it| it["kind"] == "StatefulSet") {
+            let (name, mut claim) = (
+                claim_of(&names::pod(name(set), 0)),
+                set["spec"]["volumeClaimTemplates"][0].clone(),
+            );
+            (claim["metadata"]["name"], claim["metadata"]["uid"]) = (json!(name), json!(name));
+            if claims.iter().all(|it| it.name_any() != name) {
+                claims.push(from_value(claim).unwrap());
+            }
+        }
+        self.seen.claims = Seen::Known(claims);
+    }
+
     fn run(&mut self) {
         let mut views = component::if_healthy(self.seen.stateful_sets.known().unwrap());
         views.retain(|name, _| !name.starts_with(self.down));
@@ -138,6 +161,12 @@ impl World {
         views.insert("demo-worker-reports".into(), Seen::Known(workers));
         self.seen.datastores = Seen::Known(views);
         for task in self.plan.tasks.iter().filter(|it| !it.key().contains(self.undone)) {
+            if let (Task::MarkVolumeInUse { claim, .. }, Seen::Known(claims)) = (task, &mut self.seen.claims) {
+                let found = claims.iter_mut().find(|it| it.name_any() == *claim).unwrap();
+                found
+                    .annotations_mut()
+                    .insert(names::IN_USE_ANNOTATION.into(), "true".into());
+            }
             let outcome = TaskOutcome {
                 succeeded: true,
                 message: String::new(),
