@@ -72,20 +72,34 @@ impl Datastores {
         })
     }
 
-    /// Adds the database `inventory` with one shard. `transfer` tells whether the workers may begin to use it.
-    pub async fn add_stock_database(&mut self, transfer: &str) -> Result<()> {
-        make_database(&self.postgres, database::INVENTORY).await?;
+    /// Adds the databases `inventory`, `content` and `analytics`, each with one shard. `transfer` tells whether the workers
+    /// may begin to use them.
+    pub async fn add_optional_databases(&mut self, transfer: &str) -> Result<()> {
+        let (host, port) = (self.postgres.host().to_owned(), self.postgres.port());
         let at = || Address {
-            host: self.postgres.host().to_owned(),
-            port: self.postgres.port(),
+            host: host.clone(),
+            port,
         };
         let map = serde_json::to_string(&ShardMap::even(1, 1, |_| (at(), at())))?;
-        self.environment.extend([
-            (env::INVENTORY_SHARDS, map),
-            (env::INVENTORY_USER, database::INVENTORY.to_owned()),
-            (env::INVENTORY_PASSWORD, DATABASE_PASSWORD.to_owned()),
-            (env::STOCK_TRANSFER, transfer.to_owned()),
-        ]);
+        for (name, user, password) in [
+            (database::INVENTORY, env::INVENTORY_USER, env::INVENTORY_PASSWORD),
+            (database::CONTENT, env::CONTENT_USER, env::CONTENT_PASSWORD),
+            (database::ANALYTICS, env::ANALYTICS_USER, env::ANALYTICS_PASSWORD),
+        ] {
+            make_database(&self.postgres, name).await?;
+            self.environment
+                .extend([(user, name.to_owned()), (password, DATABASE_PASSWORD.to_owned())]);
+        }
+        let transfers = [env::STOCK_TRANSFER, env::CONTENT_TRANSFER, env::ANALYTICS_TRANSFER];
+        let variables = [
+            (&[env::INVENTORY_SHARDS, env::CONTENT_SHARDS][..], map),
+            (&[env::ANALYTICS_HOST, env::ANALYTICS_PRIMARY_HOST], host),
+            (&[env::ANALYTICS_PORT, env::ANALYTICS_PRIMARY_PORT], port.to_string()),
+            (&transfers, transfer.to_owned()),
+        ];
+        for (names, value) in variables {
+            self.environment.extend(names.iter().map(|name| (*name, value.clone())));
+        }
         Ok(())
     }
 
