@@ -9,6 +9,8 @@ use serde_json::{Value, json};
 
 /// A shorter end of a compound would find too much.
 const MIN_SUFFIX: usize = 4;
+/// The engine splits a longer word into several.
+const MAX_TOKEN: usize = 255;
 /// Looking for typos is costly, and nobody must be able to make the engine seem away.
 const MAX_WORDS_WITH_TYPOS: usize = 8;
 /// Keeps a query below the engine's limit of 1,024 clauses.
@@ -137,6 +139,8 @@ impl Context {
         let alike = by_field(|field| {
             let mut any = self.forms(field, word);
             if length >= MIN_PREFIX {
+                // The prefix finds the word itself, and every further clause costs time for each match.
+                any.retain(|it| *it != phrase(field, word) || word.len() > MAX_TOKEN);
                 any.push(json!({"prefix": {field: word}}));
             }
             any.extend(spelled.iter().map(|spelled| json!({"prefix": {field: spelled}})));
@@ -239,7 +243,8 @@ fn scored(score: f32, any: Vec<Value>) -> Value {
     json!({"constant_score": {"boost": score, "filter": {"bool": {"should": any}}}})
 }
 
-fn best_of(queries: Vec<Value>) -> Value {
+fn best_of(mut queries: Vec<Value>) -> Value {
+    queries.retain(|it| it.get("match_none").is_none());
     match queries.is_empty() {
         true => json!({"match_none": {}}),
         false => json!({"dis_max": {"queries": queries}}),
