@@ -17,9 +17,7 @@ spec:
     content: {}                             # so do descriptions and history; see docs/content-database.md
     analytics: {}                           # a database for recommendations; see docs/analytics-database.md
   kafka: {}                                 # the event stream; its volumes follow from ordersPerDay
-  opensearch:                               # its volumes follow from products
-    resources:
-      requests: {memory: 32Gi}              # with this memory, three nodes hold the catalogue
+  opensearch: {}                            # its nodes follow from products; before Kubernetes 1.35, see docs/zones.md
   gateway:
     serviceType: LoadBalancer
     externalTrafficPolicy: Local

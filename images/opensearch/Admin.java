@@ -73,6 +73,7 @@ final class Admin {
             .field("restartBlocker", stopping ? Main.NAME + " is stopping" : report.restartBlocker())
             .field("member", report.member() == null ? null : report.member().toJson())
             .field("staying", Members.staying())
+            .field("zone", Main.ZONE.isEmpty() ? null : Main.ZONE)
             .field("holding", report.allocation() == null ? null : report.allocation().holding())
             .field("excluded", report.allocation() == null ? null : report.allocation().excluded())
             .endObject()

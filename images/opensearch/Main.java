@@ -24,6 +24,8 @@ import org.opensearch.transport.Netty4ModulePlugin;
 public final class Main {
     static final String NAME = System.getenv("HOSTNAME");
     static final String TLS = System.getenv("SHOP_TLS");
+    /** Empty if the pod has no zone label. */
+    static final String ZONE = System.getenv().getOrDefault("SHOP_ZONE", "");
     // The properties let several members run on one machine.
     static final Path DATA = Path.of(System.getProperty("shop.data", "/data"));
     static final Path CONFIG = Path.of(System.getProperty("shop.config", "/etc/shop/engine/config.json"));
@@ -79,6 +81,7 @@ public final class Main {
             .put("cluster.name", Members.names().getFirst())
             .put("node.name", NAME)
             .putList("node.roles", Members.ORDINAL < Members.MANAGERS ? List.of("cluster_manager", "data") : List.of("data"))
+            .put(ZONE.isEmpty() ? Settings.EMPTY : Settings.builder().put("node.attr.zone", ZONE).build())
             .put("path.home", DATA.resolve("opensearch").toString())
             .put("network.bind_host", BIND)
             .put("network.publish_host", address.getHostAddress())

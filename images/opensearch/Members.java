@@ -27,6 +27,7 @@ final class Members {
     private static List<String> names = List.of();
     private static int staying;
     private static Optional<String> excluded = Optional.empty();
+    private static Optional<String> awareness = Optional.empty();
     private static boolean unreadable;
 
     static int ordinal(String pod) {
@@ -43,6 +44,11 @@ final class Members {
         return excluded;
     }
 
+    /** The node attributes over which the copies of a shard are spread. Empty if the operator gives no value. */
+    static synchronized Optional<String> awareness() {
+        return awareness;
+    }
+
     /** The current list, or the last one that could be read. */
     static synchronized List<String> names() {
         try (var file = Files.newInputStream(Main.CONFIG)) {
@@ -54,6 +60,7 @@ final class Members {
             staying = config.get("staying") instanceof Number count ? count.intValue() : names.size();
             excluded = Optional.ofNullable((List<?>) config.get("excluded"))
                 .map(nodes -> String.join(",", nodes.stream().map(String.class::cast).toList()));
+            awareness = Optional.ofNullable((String) config.get("awareness"));
             unreadable = false;
         } catch (IOException | RuntimeException error) {
             if (!unreadable) {

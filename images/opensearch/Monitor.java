@@ -41,6 +41,7 @@ final class Monitor {
     /** The client asks for `auto_expand_replicas: 0-2`. */
     private static final int MAX_COPIES = 3;
     private static final String EXCLUDED = "cluster.routing.allocation.exclude._name";
+    private static final String AWARENESS = "cluster.routing.allocation.awareness.attributes";
     private static final int CHECKS_PER_RETRY = 60;
     private static final int CHECKS_PER_COUNT = 10;
 
@@ -84,6 +85,7 @@ final class Monitor {
         var staying = Members.staying();
         if (state.nodes().isLocalNodeElectedClusterManager()) {
             Members.excluded().ifPresent(wanted -> exclude(state, wanted));
+            Members.awareness().ifPresent(wanted -> setAwareness(state, wanted));
         }
 
         var shards = shards(state);
@@ -147,10 +149,25 @@ final class Monitor {
 
     private void exclude(ClusterState state, String wanted) {
         if (!wanted.equals(excluded(state))) {
-            var settings = wanted.isEmpty() ? Settings.builder().putNull(EXCLUDED) : Settings.builder().put(EXCLUDED, wanted);
-            node.client().admin().cluster().prepareUpdateSettings().setPersistentSettings(settings).execute(ActionListener.wrap(
-                done -> LOG.info("members that get no shards: [{}]", wanted), error -> LOG.warn("cannot exclude members", error)));
+            node.client().admin().cluster().prepareUpdateSettings().setPersistentSettings(setting(EXCLUDED, wanted))
+                .execute(logging(EXCLUDED, wanted));
         }
+    }
+
+    /** The setting is transient, so that it does not outlast a restart of all members with an image that knows no zones. */
+    private void setAwareness(ClusterState state, String wanted) {
+        if (!wanted.equals(state.metadata().transientSettings().get(AWARENESS, ""))) {
+            node.client().admin().cluster().prepareUpdateSettings().setTransientSettings(setting(AWARENESS, wanted))
+                .execute(logging(AWARENESS, wanted));
+        }
+    }
+
+    private static Settings.Builder setting(String key, String value) {
+        return value.isEmpty() ? Settings.builder().putNull(key) : Settings.builder().put(key, value);
+    }
+
+    private static <T> ActionListener<T> logging(String key, String value) {
+        return ActionListener.wrap(done -> LOG.info("{} is [{}]", key, value), error -> LOG.warn("cannot set {}", key, error));
     }
 
     private static Allocation allocation(ClusterState state) {

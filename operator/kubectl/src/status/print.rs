@@ -125,9 +125,9 @@ fn capacity(screen: &mut Screen, status: &ShopDeploymentStatus) {
 
 /// A line for each kind, such as all services.
 fn components(screen: &mut Screen, components: &[ComponentStatus]) {
-    let external = components.iter().filter(|it| it.message.starts_with(EXTERNAL));
-    let external = external.map(|it| format!("{}: {}", it.name, it.message.trim_start_matches(EXTERNAL)));
-    list(screen, None, "external", external);
+    let (external, own): (Vec<_>, Vec<_>) = components.iter().partition(|it| it.message.starts_with(EXTERNAL));
+    let with_message = |it: &ComponentStatus| format!("{}: {}", it.name, it.message.trim_start_matches(EXTERNAL));
+    list(screen, None, "external", external.into_iter().map(with_message));
     let mut kinds = BTreeMap::<&str, Vec<(&str, &ComponentStatus)>>::new();
     for component in components {
         let (kind, name) = component.name.split_once('/').unwrap_or((&component.name, ""));
@@ -158,6 +158,14 @@ fn components(screen: &mut Screen, components: &[ComponentStatus]) {
         let colour = (!all.iter().all(|(_, it)| is_well(it))).then_some(Color::Yellow);
         list(screen, colour, kind, Some(Vec::from_iter(each).join(", ")));
     }
+    // The conditions carry the messages of the components that are not ready.
+    let has_caveat = |it: &&ComponentStatus| it.state == ComponentState::Ready && !it.message.is_empty();
+    list(
+        screen,
+        None,
+        "caveat",
+        own.into_iter().filter(has_caveat).map(with_message),
+    );
 }
 
 /// Last, where the eye is when the screen has scrolled.

@@ -17,8 +17,9 @@ async fn a_degraded_shop_says_why_and_what_to_do() {
     ];
     let components = json!([
         {"name": "gateway", "state": "Ready", "ready": 2, "wanted": 2},
+        {"name": "opensearch", "state": "Ready", "ready": 6, "wanted": 6, "message": "copies can share a zone"},
         {"name": "postgres/catalog", "state": "Ready", "ready": 2, "wanted": 2},
-        {"name": "postgres/orders", "state": "Degraded", "ready": 3, "wanted": 4},
+        {"name": "postgres/orders", "state": "Degraded", "ready": 3, "wanted": 4, "message": "a pod is not ready"},
         {"name": "prerequisites", "state": "Ready"},
     ]);
     let spec = json!({"observability": {"alerts": {"runbooksUrl": "https://r.example/"}}});
@@ -46,7 +47,9 @@ async fn a_degraded_shop_says_why_and_what_to_do() {
 DEGRADED     default/demo, since 2026-01-05T02:13:41Z (4m)
 traffic      200.0 req/s, 0.05 % failed, checkout p99 41 ms (last 5m)
 gateway      2/2
+opensearch   6/6
 postgres     catalog 2/2, orders 3/4 DEGRADED
+caveat       opensearch: copies can share a zone
 release      VERSION+ab
 not shown    events: forbidden
 alerts       ShopDegraded (warning)

@@ -177,12 +177,13 @@ const ALL_AT_ONCE: &str = "--test-threads=64";
 pub const UPGRADE: &str = "upgrade_from_release::";
 
 /// Long or random: `./shop soak` has them.
-pub const LONG: [&str; 32] = [
+pub const LONG: [&str; 33] = [
     UPGRADE,
     "load_balancer::",
     "zones::a_database_is_protected",
     "replication_slots::",
     "engines::long_",
+    "engines::zones::",
     "moves::",
     "overlapping_operations::",
     "resizes::",

@@ -41,6 +41,7 @@ pub const ENGINE: Engine = Engine {
     member_ports: &[("controller", KAFKA_CONTROLLER), ("replication", KAFKA_REPLICATION)],
     credentials: &[BROKER_PASSWORD, USER_PASSWORD],
     keeps_data: true,
+    reads_zone: false,
     least_memory: Bytes(640 << 20),
     while_away: "events wait in the outboxes",
 };

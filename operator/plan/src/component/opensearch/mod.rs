@@ -1,16 +1,19 @@
 //! The search engine. Its index belongs to the service `product`, which builds it again when it is lost. See docs/search.md.
 
+mod awareness;
+
 use super::fragment::env::plain;
 use super::fragment::volume::PodVolumes;
 use super::self_managed::{COPIES, Engine, Load, Settings};
 use crate::capacity::Demand;
 use crate::contract::{Caller, Component, ComponentPlan, Holder, Listener, PlanError};
-use crate::health::Health;
+use crate::health::{Health, State};
 use crate::object::ComponentId;
 use crate::observed::Observed;
 use crate::shop::{Bytes, ValidatedShop};
 use crate::validation::{Context, Problems};
 use crate::{names, pod};
+use awareness::Awareness;
 use k8s_openapi::api::core::v1::EnvVar;
 use serde_json::json;
 use shop_contract::env::SEARCH_URL;
@@ -26,6 +29,7 @@ pub const ENGINE: Engine = Engine {
     member_ports: &[("transport", SEARCH_TRANSPORT)],
     credentials: &[],
     keeps_data: false,
+    reads_zone: true,
     least_memory: Bytes(960 << 20),
     while_away: "PostgreSQL answers searches",
 };
@@ -86,6 +90,13 @@ fn excluded(stateful_set: &str, count: u16, staying: u16, seen: &Observed) -> Op
     Some(leaving.map(|ordinal| names::pod(stateful_set, *ordinal)).collect())
 }
 
+impl OpenSearch {
+    fn awareness(&self, shop: &ValidatedShop, seen: &Observed) -> Awareness {
+        let (nodes, view) = (ENGINE.nodes(shop, &self.0, seen), ENGINE.view(shop, seen));
+        Awareness::of(&ENGINE.members(shop, nodes.count), nodes.staying, view.known().copied())
+    }
+}
+
 impl Component for OpenSearch {
     fn id(&self) -> ComponentId {
         NAME.into()
@@ -98,7 +109,10 @@ impl Component for OpenSearch {
     fn plan(&self, shop: &ValidatedShop, seen: &Observed) -> Result<ComponentPlan, PlanError> {
         let nodes = ENGINE.nodes(shop, &self.0, seen);
         let excluded = excluded(&ENGINE.object_name(&shop.name), nodes.count, nodes.staying, seen);
-        let config = excluded.map_or_else(|| json!({}), |pods| json!({"excluded": pods}));
+        let mut config = excluded.map_or_else(|| json!({}), |pods| json!({"excluded": pods}));
+        if let Some(attributes) = self.awareness(shop, seen).attributes() {
+            config["awareness"] = attributes.into();
+        }
         Ok(ENGINE.plan(shop, &self.0, config, PodVolumes::default(), [].into(), seen))
     }
 
@@ -115,6 +129,13 @@ impl Component for OpenSearch {
     }
 
     fn health(&self, shop: &ValidatedShop, seen: &Observed) -> Health {
-        ENGINE.health(shop, &self.0, seen)
+        let mut health = ENGINE.health(shop, &self.0, seen);
+        if let Awareness::Impossible(why) = self.awareness(shop, seen)
+            && shop.spec.spans_zones()
+            && health.state == State::Ready
+        {
+            health.message = format!("all copies of a shard can share a zone, because {why}; see docs/zones.md");
+        }
+        health
     }
 }

@@ -20,6 +20,8 @@ pub struct Engine {
     pub member_ports: &'static [(&'static str, u16)],
     pub credentials: &'static [&'static str],
     pub keeps_data: bool,
+    /// Its members get the zone label of their pod, and report it.
+    pub reads_zone: bool,
     pub least_memory: Bytes,
     /// What the shop does then, in words.
     pub while_away: &'static str,

@@ -145,11 +145,13 @@ impl Engine {
             .empty_dir("tmp", "/tmp")
             .config("config", &name, "/etc/shop/engine");
         let is_live = ProbeAction::Http(LIVE, SERVICE_ADMIN);
+        let heap = env::plain("SHOP_HEAP_MIB", settings.heap_mib.to_string());
+        let zone = env::field_ref("SHOP_ZONE", &format!("metadata.labels['{}']", names::ZONE_LABEL));
         let container = Container {
             name: self.name.into(),
             image: Some(settings.image.clone()),
             command: Some([lock_command(DATA), vec![self.program.into()]].concat()),
-            env: Some(vec![env::plain("SHOP_HEAP_MIB", settings.heap_mib.to_string())]),
+            env: Some([heap].into_iter().chain(self.reads_zone.then_some(zone)).collect()),
             ports: ports(&[self.client_ports, self.member_ports, &[("metrics", SERVICE_ADMIN)]].concat()),
             startup_probe: Some(startup(&is_live, 5)),
             readiness_probe: Some(ready_often(&ProbeAction::Http(READY, SERVICE_ADMIN))),

@@ -52,10 +52,8 @@ impl Engine {
                 format!("must be at least {}", self.least_memory),
             );
         }
-        // Only with three nodes is every zone sure to have a copy of all data.
         // An image that the user names may be of a release in which every node votes.
-        let stays_least =
-            least_nodes == 1 || context.spec.overcommit || context.spec.spans_zones() || spec.image.is_some();
+        let stays_least = least_nodes == 1 || context.spec.overcommit || spec.image.is_some();
         let per_copy = (load.nodes_per_copy)(limit).ceil() as u16;
         let for_audience = per_copy.saturating_mul(COPIES).clamp(COPIES, Members::MOST_NODES);
         let sized_nodes = if stays_least { least_nodes } else { for_audience };

@@ -55,10 +55,12 @@ pub struct Status {
     pub holding: Option<Vec<u16>>,
     /// The names of the nodes that OpenSearch allocates no shards to. It is reported together with `holding`.
     pub excluded: Option<Vec<String>>,
+    /// The zone with which a node of OpenSearch has started.
+    pub zone: Option<String>,
     /// Only the leader of Kafka's quorum reports it, and only in a cluster of more than three members.
     pub layout: Option<Layout>,
     /// The ordinals of the members that were asked to leave and hold no data. An earlier image, which moves data without
-    /// instructions, reports this instead of the four fields above. The image of 0.1.0 reports none of them.
+    /// instructions, reports this instead of the five fields above. The image of 0.1.0 reports none of them.
     pub vacated: Option<Vec<u16>>,
 }
 

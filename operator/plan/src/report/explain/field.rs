@@ -6,6 +6,9 @@ use crate::names;
 use serde::Serialize;
 use serde_json::Value;
 
+/// OpenSearch's zone awareness follows from what its members report, and a preview does not ask them.
+const UNPREDICTABLE: &str = "data.config.json.awareness";
+
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct Field {
     /// `spec.template.spec.containers[envoy].image`.
@@ -18,6 +21,10 @@ pub fn fields(wanted: &Value, live: &Value) -> Vec<Field> {
     let mut fields = Vec::new();
     for found in difference(&stamped(wanted), live) {
         tell(found, &mut fields);
+    }
+    if let Some(at) = fields.iter().position(|field| field.path == UNPREDICTABLE) {
+        fields.remove(at);
+        fields.retain(|field| !field.is_digest());
     }
     // Digests tell only that something was taken away, and the template's tells more than the object's.
     if fields.iter().any(|field| !field.is_digest()) {

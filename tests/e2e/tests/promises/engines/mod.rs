@@ -6,6 +6,7 @@ mod external;
 mod learning;
 mod search;
 mod stream;
+mod zones;
 
 use anyhow::{Context, ensure};
 use kube::ResourceExt;

@@ -134,3 +134,45 @@ fn a_search_node_is_excluded_from_its_removal_until_its_pod_is_gone() {
     assert_eq!(excluded(1, 1, Some(3)), Some(json!([])), "the managers never leave");
     assert_eq!(excluded(3, 3, None), None);
 }
+
+#[test]
+fn copies_are_spread_over_zones_only_if_every_search_node_has_one_and_the_zones_are_even() {
+    // Each letter is the zone of a member. `-` has no zone, and `?` does not answer.
+    let outcome = |zones: &str, wanted: u16| {
+        let zoned = |nodes| both("failureDomain: Zone", &format!("nodes: {nodes}"));
+        let mut seen = world(&zoned(zones.len() as u16));
+        let running = |it| pod("demo", "opensearch", "opensearch", &format!("demo-opensearch-{it}"));
+        seen.pods = Seen::Known((0..zones.len()).map(running).collect());
+        report(&mut seen, "opensearch", |view| {
+            for (ordinal, zone) in zones.chars().enumerate().collect::<Vec<_>>().into_iter().rev() {
+                match zone {
+                    '?' => drop(view.remove(&format!("demo-opensearch-{ordinal}"))),
+                    _ => member(view, ordinal).zone = (zone != '-').then(|| zone.into()),
+                }
+            }
+        });
+        let planned = plan(&shop_in(&zoned(wanted), &seen), &seen).unwrap();
+        let awareness = config(&planned, "opensearch")["awareness"].as_str().map(str::to_owned);
+        (awareness, planned.health[&"opensearch".into()].message.clone())
+    };
+    for (zones, wanted, awareness, warning) in [
+        ("abcabc", 6, Some("zone"), ""),
+        ("abcd", 4, Some("zone"), ""),
+        ("abc", 3, Some(""), ""),
+        ("ab?ab?", 6, None, ""),
+        ("abcabc", 9, None, ""),
+        ("aaabbbccc", 6, Some(""), ""),
+        ("abca", 4, Some(""), "zone a has more than a third"),
+        ("abcab-", 6, Some(""), "demo-opensearch-5 has started without a zone"),
+        ("ab?ab-", 6, Some(""), "demo-opensearch-5 has started without a zone"),
+    ] {
+        let (found, message) = outcome(zones, wanted);
+        assert_eq!(found.as_deref(), awareness, "{zones}");
+        assert_eq!(
+            message.contains("share a zone"),
+            !warning.is_empty(),
+            "{zones}: {message}"
+        );
+        assert!(message.contains(warning), "{zones}: {message}");
+    }
+}

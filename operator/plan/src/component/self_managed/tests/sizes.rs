@@ -88,7 +88,7 @@ fn a_new_shop_gets_nodes_and_partitions_for_its_audience() {
         ),
         (HUGE, "", [6, 24, 9]),
         (HUGE, "image: 'engine:0.1.0'", [3, 24, 3]),
-        (&format!("{HUGE}, failureDomain: Zone"), "", [3, 24, 3]),
+        (&format!("{HUGE}, failureDomain: Zone"), "", [6, 24, 9]),
     ] {
         assert_eq!(sizes(&shop_of(&both(audience, section))), expected, "{audience}");
     }
