@@ -11,7 +11,7 @@ use k8s_openapi::api::core::v1::{ConfigMap, EnvVar};
 use kube::api::{DynamicObject, ListParams};
 use kube::{Api, Client, ResourceExt};
 use serde_json::Value;
-use shop_api::ShopDeployment;
+use shop_api::{ShopDeployment, ShopDeploymentStatus};
 use shop_plan::capacity::Prices;
 use shop_plan::component;
 use shop_plan::datastore::View;
@@ -19,7 +19,8 @@ use shop_plan::difference::stamped;
 use shop_plan::inputs::Images;
 use shop_plan::names::OPERATOR_SELECTOR;
 use shop_plan::observed::{Observed, Seen};
-use shop_plan::{Inputs, Plan, accepted, decide, names};
+use shop_plan::transfer::Subject;
+use shop_plan::{Inputs, Plan, ValidatedShop, accepted, decide, names};
 use std::collections::{BTreeMap, HashSet};
 use tokio::runtime::{Builder, Runtime};
 
@@ -47,6 +48,18 @@ pub fn of_plan(plan: &Plan) -> (Vec<Value>, Observed) {
             ..Observed::nothing()
         },
     )
+}
+
+/// The status of a shop that was created from an earlier file. Without it, the source of every transfer would count as in use.
+pub fn status_of(shop: &ValidatedShop) -> ShopDeploymentStatus {
+    let transfer = |subject| shop.transfers.get(&subject).cloned();
+    ShopDeploymentStatus {
+        payment_transfer: transfer(Subject::Payments),
+        stock_transfer: transfer(Subject::Stock),
+        content_transfer: transfer(Subject::Content),
+        analytics_transfer: transfer(Subject::Analytics),
+        ..ShopDeploymentStatus::default()
+    }
 }
 
 /// No datastore is asked here. Those of several pods count as healthy, so that a change is explained to its end.

@@ -165,6 +165,7 @@ fn explained(
             match decided(&old, &inputs, &Observed::nothing())? {
                 Ok(planned) => {
                     capacity_before = Some(planned.plan.capacity.clone());
+                    shop.status = Some(before::status_of(&planned.shop));
                     before::of_plan(&planned.plan)
                 }
                 Err(problems) => return Ok(Err(problems)),
@@ -380,6 +381,22 @@ mod tests {
         let later = decided(&shop(1), &inputs, &seen).expect("planned").expect("valid");
         let explained = explain(&later.shop, &later.plan, &objects).to_string();
         assert!(explained.contains("replicas: 3 → 2"), "{explained}");
+    }
+
+    #[test]
+    fn a_file_with_all_optional_databases_does_not_differ_from_itself() {
+        use clap::Parser;
+        #[derive(Parser)]
+        struct Command {
+            #[command(flatten)]
+            arguments: PlanArguments,
+        }
+        let file = concat!(env!("CARGO_MANIFEST_DIR"), "/../../examples/large.yaml");
+        let arguments = Command::parse_from(["plan", "--file", file, "--from", file]).arguments;
+        let found = explained(&arguments, &Kubeconfig::default(), None).expect("planned");
+        let found = found.expect("valid");
+        assert!(found.changes.is_empty() && found.sizing.kept.is_empty(), "{found}");
+        assert_eq!(found.sizing.before, Some(found.sizing.capacity));
     }
 
     #[test]
