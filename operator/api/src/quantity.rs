@@ -18,7 +18,7 @@ pub struct Count(pub u64);
 #[derive(Deserialize)]
 #[serde(
     untagged,
-    expecting = "neither a positive whole number nor one with a unit, such as 250k or 500m"
+    expecting = "neither a positive whole number nor one with a unit, such as 250k or 10M"
 )]
 enum NumberOrText {
     Number(u64),

@@ -5,7 +5,7 @@ use crate::capacity::print::{bytes, duration, number};
 use crate::capacity::{Demand, Figure, YEARS};
 use crate::component::opensearch::INDEX_PER_MEMORY;
 use crate::component::postgres::size::{LARGEST_SHARD, most_shards};
-use crate::component::self_managed::Settings;
+use crate::component::self_managed::{COPIES, Settings};
 use crate::component::{kafka, opensearch};
 use crate::datastore::postgres::Database;
 use crate::datastore::self_managed::pieces_per_node;
@@ -13,6 +13,7 @@ use crate::shop::ValidatedShop;
 use crate::topology::sizing::{GI, LARGEST_VOLUME, volume};
 use crate::transfer::Subject;
 use shop_api::spec::Members;
+use shop_contract::database::PAYMENTS;
 
 const MI: f64 = (1 << 20) as f64;
 const DAY: f64 = 86_400.0;
@@ -35,8 +36,8 @@ pub struct Estimates {
 }
 
 impl Estimates {
-    pub fn of(shop: &ValidatedShop) -> Self {
-        let (mut all, demand) = (Self::default(), &shop.demand);
+    pub fn of(shop: &ValidatedShop, demand: &Demand) -> Self {
+        let mut all = Self::default();
         for database in &shop.datastores.databases {
             all.disk_load(database, demand);
             all.copy_times(database, shop);
@@ -47,7 +48,27 @@ impl Estimates {
         if let Some(settings) = &shop.datastores.opensearch {
             all.search_index(settings, demand);
         }
+        if shop.spec.spans_zones() {
+            all.zones(shop);
+        }
         all
+    }
+
+    fn zones(&mut self, shop: &ValidatedShop) {
+        let (streams, search) = (&shop.datastores.kafka, &shop.datastores.opensearch);
+        let nodes = |settings: &Option<Settings>| settings.as_ref().map_or(0, |it| it.nodes);
+        for (name, nodes) in [("kafka", nodes(streams)), ("opensearch", nodes(search))] {
+            if nodes > COPIES && !nodes.is_multiple_of(COPIES) {
+                self.advice.push(format!(
+                    "with {nodes} nodes in three zones, copies of the data in {name} can share a zone; make \
+                     spec.{name}.nodes a multiple of three"
+                ));
+            }
+        }
+        if nodes(search) > COPIES {
+            let condition = "only from Kubernetes 1.35; on an older cluster, set spec.opensearch.nodes to 3";
+            self.add("opensearch copies a zone".into(), "1".into(), condition.into());
+        }
     }
 
     fn add(&mut self, name: String, value: String, formula: String) {
@@ -59,7 +80,7 @@ impl Estimates {
         let work = demand.transactions(name);
         let cached = database.memory.0 as f64 * shards / demand.working_set(name);
         let missed = (1.0 - cached).max(LEAST_MISSED);
-        let writes = demand.peak.checkouts * work.checkout * WRITES_PER_TRANSACTION;
+        let writes = demand.peak.checkouts * demand.peak.per_checkout(work) * WRITES_PER_TRANSACTION;
         let reads = demand.peak.times(work) * PAGES_PER_TRANSACTION * missed;
         let formula = format!(
             "(checkout transactions × {WRITES_PER_TRANSACTION} writes + transactions × {PAGES_PER_TRANSACTION} pages × \
@@ -80,6 +101,8 @@ impl Estimates {
         if stored > LARGEST_SHARD {
             let way_out = if most_shards(name) > 1 {
                 format!("raise spec.postgres.{name}.shards")
+            } else if name == PAYMENTS {
+                "set spec.postgres.paymentsDatabase to orders".to_owned()
             } else if let Some(sections) = missing_sections(name, shop) {
                 format!("add {sections} to take data out of it")
             } else {

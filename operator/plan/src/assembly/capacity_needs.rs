@@ -17,11 +17,13 @@ use shop_api::spec::Payment;
 const TOO_MANY_FOR_POSTGRES: f64 = 10e6;
 
 pub fn capacity(shop: &ValidatedShop, parts: Vec<Part>, seen: &Observed) -> Capacity {
-    let estimates = Estimates::of(shop);
+    let shards = u16::try_from(shop.order_shards().len()).unwrap_or(u16::MAX);
+    let demand = &shop.demand.with_order_shards(shards);
+    let estimates = Estimates::of(shop, demand);
     Capacity {
         size: sizing::tier(&shop.spec.audience).name(),
-        demand: figures(&shop.spec.audience, &shop.demand),
-        needs: needs(shop, &parts, seen),
+        demand: figures(&shop.spec.audience, demand),
+        needs: needs(shop, demand, &parts, seen),
         missing_search_engine: missing_search_engine(shop),
         estimates: estimates.figures,
         advice: estimates.advice,
@@ -32,8 +34,7 @@ pub fn capacity(shop: &ValidatedShop, parts: Vec<Part>, seen: &Observed) -> Capa
     }
 }
 
-fn needs(shop: &ValidatedShop, parts: &[Part], seen: &Observed) -> Vec<Need> {
-    let demand = &shop.demand;
+fn needs(shop: &ValidatedShop, demand: &Demand, parts: &[Part], seen: &Observed) -> Vec<Need> {
     let reserved = parts.iter().filter(|_| sizing::reserves_cpu(&shop.spec));
     let cpu = reserved.filter_map(|part| cpu(shop, part, demand));
     let databases = shop.datastores.databases.iter();
@@ -82,7 +83,10 @@ fn cpu(shop: &ValidatedShop, part: &Part, demand: &Demand) -> Option<Need> {
     let (sharing, most) = match part.component.0.split('/').next()? {
         postgres::NAME if part.volume_bytes > 0 => (part.shards, u64::MAX),
         postgres::NAME => {
-            way_out.clone_from(&beyond);
+            way_out = format!("raise spec.{section}.pooler.resources.requests.cpu");
+            if u64::from(part.pods / part.shards.max(1)) < postgres::size::MOST_POOLERS {
+                beyond = "raise spec.audience, from which the number of poolers follows".into();
+            }
             ((part.pods - part.shards).max(part.shards), ONE_THREAD)
         }
         redis::NAME => (shop.datastores.redis.shards.into(), ONE_THREAD),
@@ -96,7 +100,8 @@ fn cpu(shop: &ValidatedShop, part: &Part, demand: &Demand) -> Option<Need> {
                 "autoscaling.maxReplicas"
             };
             beyond = format!("raise {}.{count}", scaled.field);
-            way_out = format!("{way_out} or {}.{count}", scaled.field);
+            // A derived number of pods falls when their request rises.
+            way_out = format!("{beyond}, or set it and {way_out}");
             (
                 part.max_pods,
                 if part.name == gateway::NAME {
@@ -114,7 +119,7 @@ fn cpu(shop: &ValidatedShop, part: &Part, demand: &Demand) -> Option<Need> {
     );
     let terms = [
         ("requests", work.request),
-        ("checkouts", work.checkout),
+        ("checkouts", demand.peak.per_checkout(work)),
         ("log-ins", work.login),
     ];
     let terms = terms.iter().filter(|(_, millis)| *millis > 0.0);

@@ -64,6 +64,7 @@ mod tests {
         requests: 10.0,
         checkouts: 2.0,
         logins: 0.0,
+        shards: 1,
     };
 
     fn figures() -> Measured {

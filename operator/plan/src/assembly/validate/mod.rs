@@ -3,6 +3,7 @@
 
 mod all_in_one;
 pub(super) mod cluster;
+mod connection_budget;
 mod email;
 mod gateway;
 mod labels;
@@ -14,6 +15,7 @@ mod storefront;
 mod traffic;
 
 use crate::capacity::Demand;
+use crate::component::postgres;
 use crate::component::{external, kafka, observability, opensearch, rabbitmq, redis, storage};
 use crate::datastore::Datastores;
 use crate::inputs::Inputs;
@@ -51,7 +53,7 @@ pub fn validate(shop: &ShopDeployment, inputs: &Inputs, shape: &ImmutableShape) 
         shape,
         tier,
         sizes: sizing::sizes(tier),
-        demand: Demand::of_spec(&shop.spec, is_source_in_use),
+        demand: postgres::size::with_planned_shards(Demand::of_spec(&shop.spec, is_source_in_use), tier),
     };
     let namespace = shop.metadata.namespace.as_deref().unwrap_or("default");
     let mut validated = ValidatedShop {
@@ -106,7 +108,7 @@ pub fn validate(shop: &ShopDeployment, inputs: &Inputs, shape: &ImmutableShape) 
         backup::validation::check(&validated, &mut problems);
     }
     if problems.0.is_empty() {
-        replicas::fit_connection_budget(&mut validated);
+        connection_budget::fit(&mut validated);
         let budgets = connections::budgets(&validated);
         for problem in budgets.iter().filter_map(connections::Budget::problem) {
             problems.add("spec.services", "connections", problem);

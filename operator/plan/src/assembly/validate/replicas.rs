@@ -2,8 +2,7 @@
 
 use crate::capacity::TARGET_PERCENT;
 use crate::quantity;
-use crate::shop::{Autoscaler, Replicas, ValidatedShop};
-use crate::topology::connections;
+use crate::shop::{Autoscaler, Replicas};
 use crate::topology::sizing::{self, Compute};
 use crate::validation::{Context, Problems};
 use shop_api::autoscaling::{Autoscaling, Behavior};
@@ -109,37 +108,6 @@ fn check(field: &str, behavior: &Behavior, problems: &mut Problems) {
         for policy in &rules.policies {
             problems.between(&at("policies.value"), None, policy.value, (1, 10_000));
             problems.between(&at("policies.periodSeconds"), None, policy.period_seconds, (1, 1800));
-        }
-    }
-}
-
-/// Lowers the maxima that nobody wrote until the connections of all pods fit, so that they are never why a spec is refused.
-pub fn fit_connection_budget(shop: &mut ValidatedShop) {
-    let mut has_lowered = true;
-    while std::mem::take(&mut has_lowered) {
-        let budgets = connections::budgets(shop);
-        let overdrawn = Vec::from_iter(budgets.iter().filter(|budget| budget.problem().is_some()));
-        for service in &mut shop.services {
-            if overdrawn
-                .iter()
-                .all(|budget| connections::clients(service, &budget.database) == 0)
-            {
-                continue;
-            }
-            let spec = shop.spec.services.get(&service.name);
-            let of_api = spec.and_then(|spec| spec.autoscaling.as_ref()?.max_replicas);
-            let of_worker = spec.and_then(|spec| spec.worker.as_ref()?.autoscaling.as_ref()?.max_replicas);
-            for pair in [
-                (&mut service.replicas, of_api),
-                (&mut service.worker_replicas, of_worker),
-            ] {
-                if let (Replicas::Auto(auto), None) = pair
-                    && auto.max > auto.min
-                {
-                    auto.max -= 1;
-                    has_lowered = true;
-                }
-            }
         }
     }
 }

@@ -33,7 +33,7 @@ const MEMORY_STEPS: [u64; 15] = [1, 2, 3, 4, 6, 8, 12, 16, 24, 32, 48, 64, 96, 1
 /// The share of its memory in which a server caches data, in `shared_buffers` and in the kernel.
 const CACHE_SHARE: f64 = 0.75;
 /// With one more during a rollout, their full pools fit into `max_connections`: their number never changes a pool.
-const MOST_POOLERS: u64 = 8;
+pub const MOST_POOLERS: u64 = 8;
 
 /// The size of a database. `shards` are given where they are written or exist.
 pub fn size(context: &Context, name: &str, shards: Option<u16>) -> Size {
@@ -51,13 +51,30 @@ pub fn most_shards(name: &str) -> u16 {
     }
 }
 
+/// The demand, divided among the shards of `orders` for which the other components are sized. The shards that a shop really
+/// has do not count, so that resharding restarts no other component.
+pub fn with_planned_shards(demand: Demand, tier: Tier) -> Demand {
+    // Large shops of 0.1.0 have this many shards, and each of them fills its own batches.
+    let least = match tier {
+        Tier::Tiny | Tier::Small | Tier::Medium => table(tier, ORDERS).shards,
+        Tier::Large => 16,
+        Tier::Huge => 64,
+    };
+    demand.with_order_shards(needed_shards(&demand, ORDERS).clamp(least, most_shards(ORDERS)))
+}
+
 fn needed_shards(demand: &Demand, name: &str) -> u16 {
     let for_data = demand.stored(name, YEARS) / LARGEST_SHARD;
-    let millicores = demand
-        .peak
-        .times(demand.cpu(part::of_database(name)).unwrap_or_default());
-    let for_cpu = millicores * 100.0 / f64::from(TARGET_PERCENT) / BUSIEST_SHARD;
-    for_data.max(for_cpu).ceil() as u16
+    let work = demand.cpu(part::of_database(name)).unwrap_or_default();
+    let is_enough = |shards: &u16| {
+        let load = match name {
+            ORDERS => demand.with_order_shards(*shards).peak,
+            _ => demand.peak,
+        };
+        load.times(work) * 100.0 / f64::from(TARGET_PERCENT) <= BUSIEST_SHARD * f64::from(*shards)
+    };
+    let for_cpu = (1..most_shards(name)).find(is_enough).unwrap_or(most_shards(name));
+    for_cpu.max(for_data.ceil() as u16)
 }
 
 /// The memory with which each of so many shards caches its working set: `least`, if that is enough.

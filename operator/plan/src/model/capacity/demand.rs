@@ -1,6 +1,6 @@
 //! Audience → what customers ask of the shop in a second, and what they leave behind in a year.
 
-use super::measured::{self, MEASURED, Measured, Work};
+use super::measured::{self, MEASURED, Measured, UNBATCHED_PER_SHARD, Work};
 use super::part;
 use super::placement::{Place, Places};
 use crate::transfer::Subject;
@@ -53,6 +53,8 @@ pub struct Load {
     pub requests: f64,
     pub checkouts: f64,
     pub logins: f64,
+    /// The shards of `orders` among which the checkouts are divided.
+    pub shards: u16,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -69,7 +71,17 @@ pub struct Demand {
 impl Load {
     /// Of CPU this gives millicores.
     pub fn times(self, work: Work) -> f64 {
-        self.requests * work.request + self.checkouts * work.checkout + self.logins * work.login
+        self.requests * work.request + self.checkouts * self.per_checkout(work) + self.logins * work.login
+    }
+
+    /// The checkouts a second that share batches with others.
+    pub fn batched(self) -> f64 {
+        (self.checkouts - UNBATCHED_PER_SHARD * f64::from(self.shards)).max(0.0)
+    }
+
+    /// The mean work of a checkout at this load.
+    pub fn per_checkout(self, work: Work) -> f64 {
+        work.checkout - work.batching * self.batched() / self.checkouts.max(f64::MIN_POSITIVE)
     }
 
     /// How many pods of a part it takes if each uses so many millicores.
@@ -88,12 +100,14 @@ impl Demand {
             requests: requests / PEAK_TO_MEAN,
             checkouts: or(audience.orders_per_day, ORDERS_PER_USER) / DAY,
             logins: users * LOGINS_PER_USER / DAY,
+            shards: 1,
         };
         Self {
             peak: Load {
                 requests,
                 checkouts: mean.checkouts * PEAK_TO_MEAN_ORDERS,
                 logins: mean.logins * PEAK_TO_MEAN,
+                ..mean
             },
             mean,
             users,
@@ -123,6 +137,11 @@ impl Demand {
             places: self.places.with(subject, place),
             ..self
         }
+    }
+
+    pub fn with_order_shards(mut self, shards: u16) -> Self {
+        (self.peak.shards, self.mean.shards) = (shards, shards);
+        self
     }
 
     pub fn with_payments_in_shards(self, is_so: bool) -> Self {

@@ -5,7 +5,7 @@ use super::demand::{
     ORDERS_PER_USER, PAYMENT_CALLS_PER_ORDER, PEAK_REQUESTS_PER_USER, PEAK_TO_MEAN, PEAK_TO_MEAN_ORDERS,
     POPULAR_PRODUCTS, PRODUCT_KEYS, PRODUCTS_PER_USER, QUEUED_EVENT, QUEUED_SECONDS, STREAMED_ORDER, deliveries,
 };
-use super::measured::MEASURED;
+use super::measured::{MEASURED, UNBATCHED_PER_SHARD};
 use super::print::{bytes, number};
 use crate::topology::sizing::tier;
 use serde::Serialize;
@@ -58,6 +58,11 @@ pub fn figures(audience: &Audience, demand: &Demand) -> Vec<Figure> {
     add("requests/s, mean", number(mean.requests), formula);
     let formula = format!("orders / 86,400 × {PEAK_TO_MEAN_ORDERS} (design)");
     add("checkouts/s, peak", number(peak.checkouts), formula);
+    let formula = format!(
+        "checkouts above {UNBATCHED_PER_SHARD} in each of {} shards, which cost less (bench)",
+        peak.shards
+    );
+    add("batched checkouts/s, peak", number(peak.batched()), formula);
     let formula = format!("users × {LOGINS_PER_USER} / 86,400 × {PEAK_TO_MEAN} (assumed)");
     add("log-ins/s, peak", number(peak.logins), formula);
     let formula = format!("checkouts × {} (the queues' bindings)", deliveries());
@@ -66,7 +71,7 @@ pub fn figures(audience: &Audience, demand: &Demand) -> Vec<Figure> {
     add("payment calls/s, peak", number(demand.payment_calls()), formula);
     for name in demand.places.databases() {
         let work = demand.transactions(name);
-        let [request, checkout] = [work.request, work.checkout].map(|it| (it * 1000.0).round() / 1000.0);
+        let [request, checkout] = [work.request, peak.per_checkout(work)].map(|it| (it * 1000.0).round() / 1000.0);
         let formula = format!("requests × {request} + checkouts × {checkout} ({})", source_of(name));
         add(&format!("transactions/s, {name}"), number(peak.times(work)), formula);
     }

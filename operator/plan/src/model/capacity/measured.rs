@@ -10,6 +10,10 @@ pub static MEASURED: LazyLock<Measured> =
 /// Each node of RabbitMQ has a replica of every queue, and so does the work of one of the demo's.
 pub const BROKER_NODES: u16 = 3;
 
+/// Up to so many checkouts a second in each shard of `orders`, the events of every order travel alone. Above that rate, orders
+/// share messages and commits.
+pub const UNBATCHED_PER_SHARD: f64 = 4.0;
+
 #[derive(Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Measured {
@@ -29,6 +33,8 @@ pub struct Work {
     pub rest: f64,
     pub request: f64,
     pub checkout: f64,
+    /// How much less than `checkout` each checkout above [`UNBATCHED_PER_SHARD`] costs.
+    pub batching: f64,
     pub login: f64,
 }
 
@@ -39,6 +45,7 @@ impl Work {
             rest: self.rest,
             request: self.request + other.request,
             checkout: self.checkout + other.checkout,
+            batching: self.batching + other.batching,
             login: self.login + other.login,
         }
     }
@@ -47,6 +54,7 @@ impl Work {
     pub fn with_checkouts(self, share: f64) -> Self {
         Self {
             checkout: self.checkout * share,
+            batching: self.batching * share,
             ..self
         }
     }
@@ -54,6 +62,7 @@ impl Work {
     pub fn only_checkouts(self) -> Self {
         Self {
             checkout: self.checkout,
+            batching: self.batching,
             ..self.at_rest()
         }
     }

@@ -17,7 +17,7 @@ pub use cost::{Cost, Prices};
 pub use demand::{Demand, Load, TARGET_PERCENT, YEARS};
 pub use figures::Figure;
 pub(crate) use figures::figures;
-pub use measured::{BROKER_NODES, Measured};
+pub use measured::{BROKER_NODES, Measured, UNBATCHED_PER_SHARD};
 pub use need::{Need, ONE_THREAD, Resource};
 pub use part::Part;
 pub use placement::Place;

@@ -154,7 +154,13 @@ impl Display for Capacity {
             [part.name.clone(), pods, cpu, memory, volume]
         });
         table(f, ["PART", "PODS", "CPU", "MEMORY", "VOLUME"], parts)?;
-        let heading = ["ONE POD'S", "NEED", "HAS", "TOO SMALL", "FORMULA (CPU: BENCH)"];
+        let heading = [
+            "ONE POD'S",
+            "NEED",
+            "HAS",
+            "TOO SMALL",
+            "FORMULA (CPU: EXTRAPOLATED FROM BENCH)",
+        ];
         table(f, heading, self.needs.iter().map(row))?;
         table(
             f,
@@ -175,7 +181,12 @@ impl Display for Capacity {
             });
             table(
                 f,
-                ["BOTTLENECK", "", "FULL AT", "REMEDY (DISKS ARE NOT COMPARED)"],
+                [
+                    "BOTTLENECK",
+                    "",
+                    "FULL AT",
+                    "REMEDY (DISKS, KAFKA AND OPENSEARCH ARE NOT COMPARED)",
+                ],
                 rows,
             )?;
         }

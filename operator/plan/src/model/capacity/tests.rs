@@ -1,5 +1,6 @@
 //! Sizes, warnings and sums, and that the documentation has the same.
 
+mod batching;
 mod content_and_analytics;
 mod stock;
 
@@ -88,12 +89,13 @@ fn what_is_written_wins_and_is_warned_of_in_time() {
     let warnings = |pods, growth| {
         let audience = format!("{{dailyActiveUsers: 1M, ordersPerDay: 1M, growthPercentPerYear: {growth}}}");
         let spec = format!(
-            "{{audience: {audience}, services: {{order: {{replicas: {pods}, resources: {{requests: {{cpu: 120m}}}}}}}}}}"
+            "{{audience: {audience}, services: {{order: {{replicas: {pods}, resources: {{requests: {{cpu: 90m}}}}}}}}}}"
         );
         of(&shop_of(&spec)).warnings().join("\n")
     };
     assert!(
-        warnings(1, 0).starts_with("order is too small: ") && warnings(1, 0).ends_with("spec.services.order.replicas")
+        warnings(1, 0).starts_with("order is too small: ")
+            && warnings(1, 0).contains("raise spec.services.order.replicas")
     );
     assert_eq!(warnings(3, 0), "");
     assert!(warnings(3, 200).starts_with("order will be too small within three months"));
@@ -129,10 +131,17 @@ fn the_first_bottleneck_is_what_the_smallest_multiple_of_the_peak_fills() {
         first("payment: {provider: stripe, callsPerSecond: 165}"),
         "stripe calls 1.1"
     );
-    // 50 checkouts a second take 293m, besides 11m at rest.
+    // 50 checkouts a second and the requests take 108m, besides 10m at rest.
     assert_eq!(
-        first("postgres: {payments: {resources: {requests: {cpu: 158m}}}}"),
+        first("postgres: {payments: {resources: {requests: {cpu: 64m}}}}"),
         "payments cpu 0.5"
+    );
+    let starved =
+        "{audience: {dailyActiveUsers: 1M}, postgres: {orders: {pooler: {resources: {requests: {cpu: 5m}}}}}}";
+    let warnings = of(&shop_of(starved)).warnings().join("\n");
+    assert!(
+        warnings.ends_with("raise spec.postgres.orders.pooler.resources.requests.cpu"),
+        "{warnings}"
     );
     let tiny = shop_of("{audience: {dailyActiveUsers: 10k}, payment: {provider: stripe}}");
     assert!(!of(&tiny).to_string().contains("BOTTLENECK"));
@@ -178,6 +187,15 @@ fn a_large_shop_or_catalogue_without_a_search_engine_is_not_sufficient() {
 }
 
 #[test]
+fn a_plan_names_the_kubernetes_version_that_many_search_nodes_need_in_zones() {
+    let names_it = |nodes| {
+        let spec = format!("{{failureDomain: Zone, kafka: {{}}, opensearch: {{nodes: {nodes}}}}}");
+        of(&shop_of(&spec)).to_string().contains("Kubernetes 1.35")
+    };
+    assert_eq!([3, 6].map(names_it), [false, true]);
+}
+
+#[test]
 fn guidelines_are_advice_and_no_need() {
     let plain = of(&shop_of("{kafka: {}, opensearch: {}}"));
     assert_eq!(plain.advice, [""; 0]);
@@ -201,6 +219,15 @@ fn guidelines_are_advice_and_no_need() {
         (
             "{audience: {dailyActiveUsers: 10M, products: 500M}, kafka: {}, opensearch: {nodes: 3}}",
             "raise the memory in spec.opensearch.resources to 32Gi",
+        ),
+        (DESIGN, "set spec.postgres.paymentsDatabase to orders"),
+        (
+            "{failureDomain: Zone, audience: {dailyActiveUsers: 1M}, kafka: {nodes: 4}}",
+            "make spec.kafka.nodes a multiple of three",
+        ),
+        (
+            "{failureDomain: Zone, audience: {dailyActiveUsers: 1M}, kafka: {}, opensearch: {nodes: 5}}",
+            "make spec.opensearch.nodes a multiple of three",
         ),
         (
             DESIGN,
@@ -286,6 +313,20 @@ fn maxima_that_nobody_wrote_give_way_in_the_connection_budget() {
 }
 
 #[test]
+fn written_maxima_get_the_poolers_that_they_need() {
+    let spec = |pods| {
+        let product = format!("{{autoscaling: {{maxReplicas: {pods}}}}}");
+        format!("{{audience: {{dailyActiveUsers: 10M}}, services: {{product: {product}}}}}")
+    };
+    let poolers = |pods| {
+        let shop = shop_of(&spec(pods));
+        assert!(shop.scaled("inventory").unwrap().replicas.max() > 3);
+        ["catalog", "orders"].map(|name| shop.database(name).pooler.replicas)
+    };
+    assert_eq!([20, 200, 1000].map(poolers), [[2, 2], [4, 2], [8, 2]]);
+}
+
+#[test]
 fn a_month_is_requests_times_prices() {
     let mut shop = shop_of(
         "{gateway: {serviceType: LoadBalancer, autoscaling: {minReplicas: 2, maxReplicas: 5}, resources: {requests: {cpu: 1, memory: 1Gi}}},
@@ -353,7 +394,7 @@ fn more_poolers_change_no_pool_and_vote_once_they_have_a_node() {
         serde_json::json!(shop.database("catalog").failover)["voters"].clone()
     });
     assert_eq!(voters, [3, 5, 7]);
-    for (orders, poolers) in [("1k", 2), ("5M", 4), ("100M", 8)] {
+    for (orders, poolers) in [("1k", 2), ("20M", 4), ("100M", 8)] {
         let shop = shop_of(&format!("audience: {{dailyActiveUsers: 1M, ordersPerDay: {orders}}}"));
         let pooler = &shop.database("payments").pooler;
         assert_eq!((pooler.replicas, pooler.pool_size), (poolers, 40));

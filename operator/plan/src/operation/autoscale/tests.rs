@@ -298,7 +298,7 @@ fn an_autoscaler_that_cannot_follow_is_told() {
         ),
     ] {
         let mut world = World::new(&format!(
-            "{{audience: {{dailyActiveUsers: 10M, ordersPerDay: 5M}}, {SPEC}}}"
+            "{{audience: {{dailyActiveUsers: 10M, ordersPerDay: 40M}}, {SPEC}}}"
         ));
         let (mut live, since) = (
             world.object("HorizontalPodAutoscaler").clone(),

@@ -171,7 +171,7 @@ fn a_deployment_remembers_a_transfer_that_the_status_has_forgotten() {
 
 #[test]
 fn the_old_database_keeps_its_resources_until_the_transfer_has_completed() {
-    let audience = "audience: {dailyActiveUsers: 10M, ordersPerDay: 5M}";
+    let audience = "audience: {dailyActiveUsers: 10M, ordersPerDay: 20M}";
     let mut edited = deployment(&format!("{audience}\n{IN_SHARDS}"));
     let (before, new) = (shop_of(audience), shop_of(&format!("{audience}\n{IN_SHARDS}")));
     let poolers = |shop: &ValidatedShop| shop.database(PAYMENTS).pooler.replicas;

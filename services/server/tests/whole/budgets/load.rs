@@ -4,6 +4,7 @@
 use super::customer::{APIS, Customer, wait_for};
 use super::protocol::Kind;
 use super::split_shop::{Layout, SplitShop};
+use super::tally::Tally;
 use anyhow::{Context, Result};
 use futures::future::try_join_all;
 use shop_kit_postgres::Pool;
@@ -13,8 +14,11 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 const CUSTOMERS: u16 = 16;
-const WARM_UP_SECONDS: u32 = 10;
-const SECONDS: u32 = 30;
+/// Each connection plans a statement anew for its first executions, and every shard has its own connections.
+const WARM_UP_ORDERS_PER_SHARD: u32 = 40;
+/// A measurement lasts this long, or longer if a low rate would give too few orders.
+const SECONDS: u32 = 32;
+const LEAST_ORDERS: u32 = 384;
 
 pub async fn measure(shards: u16, orders_per_second: u32) -> Result<()> {
     let layout = Layout {
@@ -49,11 +53,16 @@ pub async fn measure(shards: u16, orders_per_second: u32) -> Result<()> {
         );
     }
 
-    order(&shop, &customers, orders_per_second, WARM_UP_SECONDS).await?;
+    let warm_up = (WARM_UP_ORDERS_PER_SHARD * u32::from(shards)).max(10 * orders_per_second);
+    order(&shop, &customers, orders_per_second, warm_up).await?;
+    let orders = (SECONDS * orders_per_second).max(LEAST_ORDERS);
     let before = try_join_all(databases.iter().map(|(_, pool)| cpu_of_backends(pool))).await?;
     let position = shop.proxy.position();
-    order(&shop, &customers, orders_per_second, SECONDS).await?;
-    let (trips, orders) = (shop.proxy.since(position), f64::from(orders_per_second * SECONDS));
+    order(&shop, &customers, orders_per_second, orders).await?;
+    let (trips, orders) = (shop.proxy.since(position), f64::from(orders));
+    if std::env::var_os("SHARD_LOAD_STATEMENTS").is_some() {
+        println!("The statements of {orders} orders:\n{}", Tally::of(&trips));
+    }
     println!("With {shards} shards and {orders_per_second} orders a second, an order takes:");
     for ((name, pool), before) in databases.iter().zip(before) {
         let ends = trips
@@ -74,12 +83,12 @@ pub async fn measure(shards: u16, orders_per_second: u32) -> Result<()> {
 }
 
 /// Returns when all orders have been confirmed.
-async fn order(shop: &SplitShop, customers: &[Customer<'_>], per_second: u32, seconds: u32) -> Result<()> {
+async fn order(shop: &SplitShop, customers: &[Customer<'_>], per_second: u32, orders: u32) -> Result<()> {
     let place = async |number: u32| {
         tokio::time::sleep(Duration::from_secs(1) * number / per_second).await;
         customers[number as usize % customers.len()].buy().await
     };
-    try_join_all((0..per_second * seconds).map(place)).await?;
+    try_join_all((0..orders).map(place)).await?;
     tokio::time::sleep(Duration::from_secs(1)).await;
     for shard in &shop.shards {
         wait_for(shard, "not exists (select from orders where status <> 'confirmed')").await?;

@@ -37,7 +37,7 @@ fn shards_follow_the_data_and_the_cpu_and_not_the_size() {
         ("dailyActiveUsers: 10000001", 4),
         ("dailyActiveUsers: 10M, ordersPerDay: 5M", 6),
         ("dailyActiveUsers: 20M, ordersPerDay: 10M", 12),
-        ("dailyActiveUsers: 10M, peakRequestsPerSecond: 400k", 8),
+        ("dailyActiveUsers: 10M, peakRequestsPerSecond: 400k", 6),
     ] {
         assert_eq!(
             shop_of(&format!("audience: {{{audience}}}")).orders().shards,

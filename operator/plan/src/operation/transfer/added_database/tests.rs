@@ -1,3 +1,4 @@
+mod recreation;
 mod several;
 mod world;
 
@@ -266,8 +267,6 @@ fn what_cannot_work_is_refused_with_the_edit() {
     let orders = json!({"endpoints": ["a:5432"], "secretRef": {"name": "a"}});
     let external = json!({"catalog": at("a"), "orders": orders, "payments": at("b")});
     let service = |name| format!("{STOCK}\nservices: {{{name}: {{image: a, port: 8080}}}}");
-    let busy_catalog =
-        "audience: {dailyActiveUsers: 10M, peakRequestsPerSecond: 30k}\nservices: {inventory: {replicas: 250}}";
     for (spec, refusal) in [
         (
             format!("postgres: {{inventory: {{}}, external: {external}}}"),
@@ -278,7 +277,10 @@ fn what_cannot_work_is_refused_with_the_edit() {
         (service("inventory-mover"), Some("another component")),
         (service("inventory-sync"), None),
         (service("inventory-0").replace(STOCK, ""), None),
-        (format!("{busy_catalog}\n{STOCK}"), Some("each shard of inventory")),
+        (
+            format!("services: {{inventory: {{replicas: 500}}}}\n{STOCK}"),
+            Some("each shard of inventory"),
+        ),
     ] {
         match (World::running("{}").reconcile(&spec).err(), refusal) {
             (Some(found), Some(words)) => assert!(found.to_string().contains(words), "{found}"),
