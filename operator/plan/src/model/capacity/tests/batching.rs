@@ -37,7 +37,9 @@ fn large_shops_are_sized_for_the_shards_of_the_first_release() {
         ("dailyActiveUsers: 10M, ordersPerDay: 1M", 16),
         ("dailyActiveUsers: 20M, ordersPerDay: 3M", 64),
     ] {
-        assert_eq!(of(&with_shards(audience, shards)).warnings(), [""; 0], "{audience}");
+        let shop = with_shards(audience, shards);
+        assert_eq!(shop.demand.peak.shards, shards, "{audience}");
+        assert_eq!(of(&shop).warnings(), [""; 0], "{audience}");
     }
 }
 
