@@ -1643,6 +1643,160 @@ spec:
                 minLength: 3
                 pattern: ^[a-z0-9-]+/[a-z0-9.-]+$
                 type: string
+              multiRegion:
+                description: |-
+                  Adds a standby region, to which all databases replicate and to which the shop can be evacuated or failed over.
+                  Apply the same manifest to the clusters of both regions. By default, the shop runs in one region. Adding it to a
+                  running shop restarts no pods. It can be removed only in the active region.
+                properties:
+                  link:
+                    description: The pods and the Service that connect this region to the other.
+                    properties:
+                      nodePort:
+                        description: |-
+                          The node port of that Service, from 30000 to 32767. It requires the `serviceType` `NodePort`. By default, the
+                          cluster allocates a port.
+                        maximum: 32767.0
+                        minimum: 30000.0
+                        type: integer
+                      resources:
+                        default:
+                          limits: {}
+                          requests: {}
+                        description: >-
+                          The CPU and memory of each link pod. Changing them triggers a rolling update of
+                          the link.
+                        properties:
+                          limits:
+                            default: {}
+                            properties:
+                              cpu:
+                                maxLength: 24
+                                minimum: 0.0
+                                pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
+                                x-kubernetes-int-or-string: true
+                              memory:
+                                maxLength: 24
+                                minimum: 0.0
+                                pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
+                                x-kubernetes-int-or-string: true
+                            type: object
+                          requests:
+                            default: {}
+                            properties:
+                              cpu:
+                                maxLength: 24
+                                minimum: 0.0
+                                pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
+                                x-kubernetes-int-or-string: true
+                              memory:
+                                maxLength: 24
+                                minimum: 0.0
+                                pattern: ^[0-9]+(\.[0-9]{1,9})?(m|k|Ki|M|Mi|G|Gi|T|Ti|P|Pi)?$
+                                x-kubernetes-int-or-string: true
+                            type: object
+                        type: object
+                      secretRef:
+                        description: |-
+                          A Secret with the link's certificate in `tls.crt` and `tls.key`, and the certificate authority of the other
+                          region's link in `ca.crt`. The certificate must allow both server and client authentication. A renewed
+                          certificate is used without a restart.
+                        properties:
+                          name:
+                            maxLength: 253
+                            minLength: 1
+                            pattern: ^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$
+                            type: string
+                        required:
+                        - name
+                        type: object
+                      serviceAnnotations:
+                        additionalProperties:
+                          type: string
+                        maxProperties: 32
+                        type: object
+                        x-kubernetes-validations:
+                        - message: annotations starting with shop-operator.io/ are reserved for the operator
+                          rule: self.all(key, !key.startsWith('shop-operator.io/'))
+                      serviceLabels:
+                        additionalProperties:
+                          type: string
+                        maxProperties: 32
+                        type: object
+                        x-kubernetes-validations:
+                        - message: >-
+                            must not contain a label reserved for the operator or Kubernetes
+                            (app.kubernetes.io/…, shop-operator.io/…, controller-revision-hash, pod-template-hash, role)
+                          rule: >-
+                            self.all(key, !key.startsWith('app.kubernetes.io/') &&
+                            !key.startsWith('shop-operator.io/') && !(key in ['controller-revision-hash', 'pod-template-hash',
+                            'role']))
+                      serviceType:
+                        description: >-
+                          The type of the Service to which the other region connects. Defaults to
+                          `LoadBalancer`.
+                        enum:
+                        - ClusterIP
+                        - NodePort
+                        - LoadBalancer
+                        - null
+                        type: string
+                    required:
+                    - secretRef
+                    type: object
+                  preferredRegion:
+                    description: |-
+                      The region in which a new shop starts, and to which `kubectl shop region failback` returns. Changing it never
+                      changes which region is active.
+                    maxLength: 20
+                    pattern: ^[a-z]([a-z0-9-]*[a-z0-9])?$
+                    type: string
+                  regions:
+                    description: |-
+                      The two regions. Each is a Kubernetes cluster with its own operator, whose chart value `region` is one of these
+                      names.
+                    items:
+                      description: A Kubernetes cluster that runs the shop.
+                      properties:
+                        address:
+                          description: |-
+                            The DNS name or IP address at which the other region reaches this region's link. The certificate of this
+                            region's link must be valid for it.
+                          maxLength: 253
+                          minLength: 1
+                          type: string
+                        name:
+                          description: The name of the region, with at most 20 characters.
+                          maxLength: 20
+                          pattern: ^[a-z]([a-z0-9-]*[a-z0-9])?$
+                          type: string
+                        port:
+                          description: >-
+                            The port at that address. Defaults to 7443, which is the port of the link's
+                            Service.
+                          maximum: 65535.0
+                          minimum: 1.0
+                          type: integer
+                      required:
+                      - address
+                      - name
+                      type: object
+                    maxItems: 2
+                    minItems: 2
+                    type: array
+                  replication:
+                    description: |-
+                      How the databases replicate to the standby region. With `Asynchronous`, commits do not wait for the other
+                      region, a failover loses the commits that have not arrived there, and only a person can start a failover.
+                    enum:
+                    - Asynchronous
+                    type: string
+                required:
+                - link
+                - preferredRegion
+                - regions
+                - replication
+                type: object
               networkPolicy:
                 default:
                   enabled: true
@@ -8251,6 +8405,12 @@ spec:
                   The remaining error budget of the 99.99% service level objective (SLO) over 30 days, in whole percent, under the
                   keys `checkouts` and `reads`. It is absent while no metrics store provides the data (see `spec.observability`).
                 type: object
+              lastRegionEpoch:
+                description: |-
+                  The epoch that the shop had when `spec.multiRegion` was removed. The shop continues with it if a region is added
+                  again, so that a former region that returns cannot take over.
+                minimum: 0.0
+                type: integer
               managedBy:
                 description: >-
                   The operator installation that manages this shop, given as the namespace and
@@ -8446,6 +8606,93 @@ spec:
                   The number of primaries across all databases and the desired number, in the
                   form `ready/desired`.
                 type: string
+              region:
+                description: >-
+                  The role of this cluster in a shop with two regions. It is absent unless
+                  `spec.multiRegion` is set.
+                properties:
+                  databases:
+                    items:
+                      properties:
+                        lag:
+                          type: string
+                        lastCommit:
+                          type: string
+                        name:
+                          default: ""
+                          type: string
+                        streaming:
+                          default: false
+                          type: boolean
+                      type: object
+                    type: array
+                  epoch:
+                    default: 0
+                    minimum: 0.0
+                    type: integer
+                  handover:
+                    properties:
+                      id:
+                        default: ""
+                        type: string
+                      positions:
+                        additionalProperties:
+                          format: int64
+                          type: integer
+                        type: object
+                      startedAt:
+                        default: ""
+                        type: string
+                    type: object
+                  message:
+                    default: ""
+                    type: string
+                  name:
+                    default: ""
+                    type: string
+                  peer:
+                    properties:
+                      epoch:
+                        default: 0
+                        minimum: 0.0
+                        type: integer
+                      name:
+                        default: ""
+                        type: string
+                      phase:
+                        default: Joining
+                        enum:
+                        - Joining
+                        - Active
+                        - Standby
+                        - Fenced
+                        - Stopping
+                        - Demoting
+                        - HandedOver
+                        - TakingOver
+                        - Promoting
+                        - Unknown
+                        type: string
+                    type: object
+                  phase:
+                    default: Joining
+                    enum:
+                    - Joining
+                    - Active
+                    - Standby
+                    - Fenced
+                    - Stopping
+                    - Demoting
+                    - HandedOver
+                    - TakingOver
+                    - Promoting
+                    - Unknown
+                    type: string
+                  refusal:
+                    type: string
+                  request:
+                    type: string
+                type: object
               restore:
                 description: The progress of the in-place restore requested by `spec.backup.restoreTo`.
                 properties:

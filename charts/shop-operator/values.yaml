@@ -25,6 +25,9 @@ watchNamespace: ""
 # the local volumes of a deleted node, and before Kubernetes 1.35 also for shops with `spec.failureDomain: Zone`.
 readNodes: false
 
+# The region of this cluster. It is required for shops with `spec.multiRegion`, and must be one of their regions.
+region: ""
+
 # The namespaces whose shops can stop a faulty release from reaching larger shops. A shop in any other namespace holds up
 # only the shops in its own namespace. If empty, every shop can hold up the upgrade of all others.
 canaryNamespaces: []

@@ -21,6 +21,9 @@ elseif reconciling.status == "True" then
   return { status = "Progressing", message = reconciling.message }
 elseif ready.reason == "Suspended" then
   return { status = "Suspended", message = ready.message }
+elseif ready.reason == "RegionInactive" then
+  local replicating = conditions.RegionReplicating or {}
+  return { status = replicating.status == "True" and "Healthy" or "Degraded", message = replicating.message }
 elseif ready.status == "True" then
   return { status = "Healthy", message = status.message }
 end

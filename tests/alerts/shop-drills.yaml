@@ -26,6 +26,10 @@ tests:
     input_series:
       - series: shop_drill_due_timestamp_seconds{namespace="shops", shop="demo", drill="nightly"}
         values: 600x69 87000x10
+      - series: shop_drill_due_timestamp_seconds{namespace="shops", shop="standby", drill="nightly"}
+        values: 600x79
+      - series: shop_component_state{namespace="shops", shop="standby", component="gateway", state="Suspended"}
+        values: 1x79
     alert_rule_test:
       - {eval_time: 50m, alertname: ShopDrillOverdue}
       - eval_time: 60m

@@ -620,7 +620,7 @@ groups:
 
       # Without the reason, so that it does not begin anew with each. Where the store and the key are is a choice.
       - alert: ShopNotRecoverable
-        expr: max by (namespace, shop) (shop_backup_state{reason!~"PointArchived|StoreInCluster|KeyOnlyInCluster|Suspended|ExternalDatabases"})
+        expr: max by (namespace, shop) (shop_backup_state{reason!~"PointArchived|StoreInCluster|KeyOnlyInCluster|Suspended|RegionInactive|ExternalDatabases"})
         for: 15m
         keep_firing_for: 3m
         labels: {severity: warning}
@@ -697,7 +697,9 @@ groups:
 
       # A run waits for its guards for half an hour, and ends within a quarter.
       - alert: ShopDrillOverdue
-        expr: time() - max by (namespace, shop, drill) (shop_drill_due_timestamp_seconds) > 45 * 60
+        expr: |
+          time() - max by (namespace, shop, drill) (shop_drill_due_timestamp_seconds) > 45 * 60
+          unless on (namespace, shop) shop_component_state{state="Suspended"}
         labels: {severity: warning}
         annotations:
           summary: Drill {{ $labels.drill }} of {{ $labels.namespace }}/{{ $labels.shop }} is overdue
@@ -907,6 +909,7 @@ groups:
             max_over_time(shop_reconciliation_checked_timestamp_seconds{invariant!="money"}[7d])
           )) > 15 * 60
           and on (namespace, shop) shop_component_state{state!="Suspended"}
+          unless on (namespace, shop) shop_component_state{state="Suspended"}
         for: 5m
         labels: {severity: warning}
         annotations:

@@ -60,6 +60,10 @@ spec:
             - name: SHOP_OPERATOR_CANARY_NAMESPACES
               value: {{ join "," . | quote }}
             {{- end }}
+            {{- with .Values.region }}
+            - name: SHOP_OPERATOR_REGION
+              value: {{ . | quote }}
+            {{- end }}
             - name: SHOP_OPERATOR_PRICES
               value: /etc/shop-operator/prices.yaml
             - name: SHOP_OPERATOR_LOG

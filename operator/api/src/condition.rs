@@ -15,6 +15,9 @@ pub const REDUNDANT: &str = "Redundant";
 /// A restore point from the last five minutes would survive the loss of the cluster. The condition is absent unless
 /// `spec.backup` is set. It is unknown for external databases, which their provider backs up.
 pub const RECOVERABLE: &str = "Recoverable";
+/// Every database streams its changes from the active region to the standby region, and the regions agree on their
+/// roles, so the shop can be evacuated. The condition is absent unless `spec.multiRegion` is set.
+pub const REGION_REPLICATING: &str = "RegionReplicating";
 /// All databases have been restored to the point in `spec.backup.restoreTo` or `spec.restoreFrom`. The condition is
 /// absent unless one of these fields is set.
 pub const RESTORED: &str = "Restored";
@@ -43,6 +46,8 @@ pub const CHECKOUT_FAILS: &str = "CheckoutFails";
 /// [`READY`] is false because `spec.suspend` is in effect. [`RECOVERABLE`], [`CAPACITY_SUFFICIENT`] and
 /// [`PAYMENTS_LIVE`] use the same reason when they are unknown because the shop is suspended.
 pub const SUSPENDED: &str = "Suspended";
+/// [`READY`] is false, and [`RECOVERABLE`] is unknown, because this region is not the active one.
+pub const REGION_INACTIVE: &str = "RegionInactive";
 /// [`RECOVERABLE`] is unknown because the provider of the databases is responsible for their backups.
 pub const EXTERNAL_DATABASES: &str = "ExternalDatabases";
 /// [`RESTORED`] is false because a restore is in progress. The message describes the current step.

@@ -16,6 +16,7 @@ pub mod network;
 pub mod operation;
 pub mod policy;
 pub mod quantity;
+pub mod region;
 pub mod rule;
 pub mod spec;
 mod staff;

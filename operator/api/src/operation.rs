@@ -8,14 +8,14 @@ use serde::{Deserialize, Serialize};
 #[serde(rename_all = "camelCase", default)]
 pub struct OperationStatus {
     /// The kind of operation: `Move`, `Restore`, `Upgrade`, `Restart`, `PasswordRotation`, `PaymentTransfer`,
-    /// `StockTransfer`, `ContentTransfer`, `AnalyticsTransfer` or `Drill`. Later releases can add kinds.
+    /// `StockTransfer`, `ContentTransfer`, `AnalyticsTransfer`, `RegionChange` or `Drill`. Later releases can add kinds.
     pub kind: String,
     /// What the operation acts on: a component such as `postgres/orders`, the name of a drill, or `shop`.
     pub target: String,
     /// The state of the operation. `Running` means that it has started. `Waiting` means that it continues automatically
     /// when the condition in `message` is met. `Refused` means that it does not start without your action.
     pub state: OperationState,
-    /// The phase of a move, a restore or a transfer that has started.
+    /// The phase of a move, a restore, a transfer or a region change that has started.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub phase: Option<String>,
     /// A human-readable description of the progress, or of what the operation waits for.

@@ -34,6 +34,7 @@ pub use crate::maintenance::{Day, MaintenanceWindow};
 pub use crate::network::{IssuerRef, NetworkPolicy, Tls};
 pub use crate::policy::{Failover, Policies};
 pub use crate::quantity::{Count, Quantity};
+use crate::region::MultiRegion;
 use crate::rule;
 pub use crate::staff::Staff;
 use crate::status::ShopDeploymentStatus;
@@ -137,6 +138,11 @@ pub struct ShopDeploymentSpec {
     /// stateless pods. Datastores are not restarted, and their volumes stay in their zones.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub failure_domain: Option<FailureDomain>,
+    /// Adds a standby region, to which all databases replicate and to which the shop can be evacuated or failed over.
+    /// Apply the same manifest to the clusters of both regions. By default, the shop runs in one region. Adding it to a
+    /// running shop restarts no pods. It can be removed only in the active region.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub multi_region: Option<MultiRegion>,
     /// The user and group IDs of all pods. They own the files on the volumes, so they cannot be changed once the
     /// shop's pods have run.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -354,6 +360,7 @@ impl Default for ShopDeploymentSpec {
             overcommit: false,
             default_cpu_limit: None,
             failure_domain: None,
+            multi_region: None,
             pod_security: None,
             pods: None,
             service_metadata: ServiceMetadata::default(),

@@ -3,6 +3,7 @@
 use crate::backup::{BackupStatus, RestoreStatus};
 use crate::condition::{CHECKOUT_FAILS, Condition, READY};
 use crate::drill::DrillSummary;
+use crate::region::RegionPhase;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -87,6 +88,13 @@ pub struct ShopDeploymentStatus {
     /// The transfer of recommendations and sales figures. It is absent unless `spec.postgres.analytics` is set.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub analytics_transfer: Option<crate::transfer::TransferStatus>,
+    /// The role of this cluster in a shop with two regions. It is absent unless `spec.multiRegion` is set.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub region: Option<crate::region::RegionStatus>,
+    /// The epoch that the shop had when `spec.multiRegion` was removed. The shop continues with it if a region is added
+    /// again, so that a former region that returns cannot take over.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub last_region_epoch: Option<u32>,
     /// The long-running operations that are in progress, are waiting or were refused.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub operations: Vec<crate::operation::OperationStatus>,
@@ -107,6 +115,12 @@ pub struct ShopDeploymentStatus {
 impl ShopDeploymentStatus {
     pub fn condition(&self, kind: &str) -> Option<&Condition> {
         self.conditions.iter().find(|condition| condition.kind == kind)
+    }
+
+    /// Whether upgrades and restarts must wait for their turn. A region that is not active may have to serve at any time.
+    pub fn is_established(&self) -> bool {
+        let region = self.region.as_ref().filter(|it| it.phase != RegionPhase::Joining);
+        self.has_sold() || region.is_some()
     }
 
     /// A synthetic order was placed since the shop was made or resumed, whether or not it passed.

@@ -33,6 +33,8 @@ pub struct Settings {
     pub scopes: BTreeSet<String>,
     /// The namespaces whose shops can hold up the upgrade of shops elsewhere. Empty: all.
     pub canary_namespaces: Vec<String>,
+    /// The region of this cluster.
+    pub region: Option<String>,
     /// Name of the operator's pod.
     pub identity: String,
     /// The file with the price list, which may change at any time.
@@ -109,6 +111,7 @@ impl Context {
     /// The surroundings of one decision.
     pub fn inputs(&self, now: jiff::Timestamp) -> Inputs {
         Inputs {
+            region: self.settings.region.clone(),
             images: self.settings.images.clone(),
             image_pull_secrets: self.settings.image_pull_secrets.clone(),
             version: crate::VERSION.to_owned(),

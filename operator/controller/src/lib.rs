@@ -15,6 +15,7 @@ mod installation;
 mod kinds;
 pub mod kubeconfig;
 mod leader;
+mod link;
 mod memory;
 mod metrics;
 mod observe;
@@ -65,6 +66,8 @@ enum Command {
     },
     /// Collect the metrics, logs and spans of one shop; the operator runs this command in a pod.
     Collect(collector::CollectArguments),
+    /// Connect one shop to its other region; the operator runs this command in a pod.
+    Link(link::LinkArguments),
     /// Print a completion script, for example `shop-operator completion bash`.
     Completion { shell: clap_complete::Shell },
 }
@@ -89,6 +92,9 @@ struct RunArguments {
     /// Comma-separated namespaces whose shops can hold up the upgrade of shops elsewhere; default: all.
     #[arg(long, env = "SHOP_OPERATOR_CANARY_NAMESPACES", value_delimiter = ',')]
     canary_namespaces: Vec<String>,
+    /// The region of this cluster, for shops with `spec.multiRegion`.
+    #[arg(long, env = "SHOP_OPERATOR_REGION")]
+    region: Option<String>,
     /// Log filter, such as `info` or `info,shop_operator=debug`.
     #[arg(long, env = "SHOP_OPERATOR_LOG", default_value = "info")]
     log: String,
@@ -122,6 +128,7 @@ pub fn main() -> ExitCode {
         Command::Crd => offline::print_crd(),
         Command::Plan { arguments, kubeconfig } => offline::plan(&arguments, &kubeconfig, None),
         Command::Collect(arguments) => collector::collect(arguments),
+        Command::Link(arguments) => link::link(arguments),
         Command::Completion { shell } => offline::print_completion(shell, &mut Arguments::command()),
     }
 }
@@ -134,6 +141,7 @@ fn run(arguments: RunArguments) -> ExitCode {
         image_pull_secrets,
         watch_namespace,
         canary_namespaces,
+        region,
         log,
         identity,
         prices,
@@ -149,6 +157,7 @@ fn run(arguments: RunArguments) -> ExitCode {
         lease,
         scopes: scopes(&watch_namespace),
         canary_namespaces,
+        region,
         identity,
         prices,
     };

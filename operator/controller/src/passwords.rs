@@ -6,7 +6,7 @@ use crate::authority::Values;
 use jiff::Timestamp;
 use shop_plan::digest::digest_of;
 use shop_plan::names::key::{ACCEPTED, LOGIN_SUFFIX, TOKEN_PUBLIC_KEY, TOKEN_SEED, UPDATED};
-use shop_plan::passwords::{Passwords, Round, Step, Wanted};
+use shop_plan::passwords::{Passwords, Round, Step, Wanted, is_shared_by_regions};
 
 /// What the annotation said when values were generated: in the wanted Secret, and at first in the other.
 pub const ROTATE: &str = "rotate";
@@ -38,6 +38,9 @@ pub fn read(in_use: &Values, wanted: &Values) -> Passwords {
             .unwrap_or_default(),
         changed: wanted.iter().filter(is_new).map(refusal).collect(),
         changing: in_use.keys().filter(is_changing).cloned().collect(),
+        shared_digest: digest_of(&Vec::from_iter(
+            in_use.iter().filter(|(key, _)| is_shared_by_regions(key)),
+        )),
         rotate: wanted.get(ROTATE).or(in_use.get(ROTATE)).cloned().unwrap_or_default(),
     }
 }

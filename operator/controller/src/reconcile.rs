@@ -17,7 +17,7 @@ use shop_plan::decide::{self, Planned, Refused};
 use shop_plan::digest::digest_of;
 use shop_plan::report::{Outcome, Running};
 use shop_plan::thresholds::Thresholds;
-use shop_plan::{Observed, State, deadline};
+use shop_plan::{Observed, State, ValidatedShop, deadline};
 use std::time::{Duration, Instant};
 use tracing::Instrument;
 
@@ -117,7 +117,15 @@ async fn pass(context: &Shared, key: &ShopKey, shop: &ShopDeployment, memory: &m
     deleted_nodes::refresh(context, key, memory, &seen);
     certificates::note_servers(memory, &seen);
     let valid = planned.as_ref().map(|planned| &planned.shop);
-    let interval = datastores::configure(&mut memory.lock(), key, &seen, Thresholds::of(valid, &seen), healthy);
+    if valid.is_some_and(ValidatedShop::is_inactive_region) {
+        // An order from this region's last turn must not make it Ready when its next turn begins.
+        memory.lock().synthetic_order = None;
+    }
+    let (thresholds, longest) = (
+        Thresholds::of(valid, &seen),
+        valid.and_then(|it| datastores::region_interval(it, &seen)),
+    );
+    let interval = datastores::configure(&mut memory.lock(), key, &seen, thresholds, healthy, longest);
     context.polls.wake_now(key.clone());
     let (trouble, refusal) = (applied.trouble(), applied.refusal());
     let outcome = Outcome {

@@ -14,6 +14,7 @@ use shop_api::condition::{
     CAPACITY_SUFFICIENT, KEY_MISMATCH, KEY_REFUSED, PAYMENTS_LIVE, READY, RECOVERABLE, REDUNDANT, RESTORED, STALLED,
     VALID,
 };
+use shop_api::region::RegionPhase;
 use shop_api::{ShopDeployment, ShopDeploymentStatus};
 use shop_plan::Observed;
 use shop_plan::component::postgres::records;
@@ -71,11 +72,12 @@ pub async fn write(
             if shop
                 .status
                 .as_ref()
-                .is_some_and(|before| before.restore != status.restore)
+                .is_some_and(|before| before.restore != status.restore || before.region != status.region)
             {
                 context.queue.wake_now(key_of(shop));
             }
             tell(context, shop, memory, &status).await;
+            tell_region(context, shop, &status).await;
             retry::earliest([blocked, (written.status != shop.status).then_some(retry::AFTER_WRITE)])
         }
         Err(again) => Some(again),
@@ -142,6 +144,21 @@ fn name_what_is_gone(patch: &mut Value, before: &Value) {
         for (key, before) in before {
             name_what_is_gone(patch.entry(key.clone()).or_insert(Value::Null), before);
         }
+    }
+}
+
+/// An event for each change of this region's role.
+async fn tell_region(context: &Context, shop: &ShopDeployment, status: &ShopDeploymentStatus) {
+    let before = shop.status.as_ref().and_then(|it| it.region.as_ref());
+    let changed = status.region.as_ref();
+    if let Some(now) = changed.filter(|now| before.is_none_or(|it| it.phase != now.phase)) {
+        let text = EventText {
+            warning: now.phase == RegionPhase::Fenced,
+            action: "Reconcile",
+            reason: "RegionRoleChanged",
+            note: &format!("region {} is {:?} at epoch {}", now.name, now.phase, now.epoch),
+        };
+        events::publish(context, shop, text).await;
     }
 }
 

@@ -14,6 +14,7 @@ pub mod outcome;
 pub mod postgres;
 pub mod rabbitmq;
 pub mod redis;
+mod region;
 mod reports;
 pub mod statistics;
 pub mod storage;
@@ -129,6 +130,7 @@ async fn read_once(target: &Target, kept: &mut Connections, secrets: &Secrets<'_
         Target::External(datastore) => View::External(external::check(datastore, secrets).await),
         Target::Gateway(urls) => View::Gateway(reports::read(urls).await),
         Target::Workers(urls) => View::Workers(workers::read_view(urls).await),
+        Target::Region(target) => View::Region(region::read_view(target, secrets).await.into()),
         Target::SelfManaged(urls) => View::SelfManaged(reports::read(urls).await),
         Target::Observability(url) => {
             View::Observability(observability::read_view(url).await.map_err(Error::Observability)?)

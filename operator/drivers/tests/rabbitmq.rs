@@ -305,3 +305,34 @@ async fn failures_name_host_and_class() {
         "{error}"
     );
 }
+
+#[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
+async fn a_refill_removes_old_events_and_markers_and_keeps_dead_letters() {
+    let _turn = ONE_AT_A_TIME.lock().await;
+    let (node, admin, wanted) = node().await;
+    ensure_topology(&admin, &wanted).await.unwrap();
+    let marker = format!("{}orders-0/outbox", shop_contract::event::OUTBOX_MARK);
+    let path = format!("exchanges/shop/{}", marker.replace('/', "%2F"));
+    call(&admin, "PUT", &path, r#"{"type":"fanout","durable":true}"#).await;
+    let queues = [ORDER_WORK.name, ORDER_WORK.dead_letters];
+    for queue in queues {
+        call(&admin, "DELETE", &format!("queues/shop/{queue}/contents"), "").await;
+        let message =
+            format!(r#"{{"properties":{{}},"routing_key":"{queue}","payload":"a","payload_encoding":"string"}}"#);
+        call(&admin, "POST", "exchanges/shop/amq.default/publish", &message).await;
+    }
+    shop_drivers::rabbitmq::refill(&admin).await.unwrap();
+    let (_connection, channel) = channel(node, node.admin(), node.password()).await;
+    for (queue, is_kept) in queues.into_iter().zip([false, true]) {
+        let options = lapin::options::BasicGetOptions { no_ack: true };
+        let message = channel.basic_get(queue.into(), options).await.unwrap();
+        assert_eq!(message.is_some(), is_kept, "{queue}");
+    }
+    let options = lapin::options::ExchangeDeclareOptions {
+        passive: true,
+        ..Default::default()
+    };
+    let known = channel.exchange_declare(marker.into(), lapin::ExchangeKind::Fanout, options, Default::default());
+    assert!(known.await.is_err(), "the marker is still there");
+}

@@ -13,7 +13,9 @@ use k8s_openapi::api::core::v1::Pod;
 use kube::ResourceExt;
 use kube::api::Patch;
 use serde_json::json;
-use shop_api::condition::{Condition, ENCRYPTED, READY, RECONCILING, REPLACING_AUTHORITY, STALLED, WAITING_FOR_ISSUER};
+use shop_api::condition::{
+    Condition, ENCRYPTED, READY, RECONCILING, REGION_INACTIVE, REPLACING_AUTHORITY, STALLED, WAITING_FOR_ISSUER,
+};
 use shop_contract::degradation::Degradation;
 use shop_plan::names::{self, RESTARTED_ANNOTATION, ROTATE_ANNOTATION};
 use shop_plan::operation::{rollout, rotate};
@@ -289,6 +291,14 @@ async fn set_suspended(shop: &Shop, wanted: bool, how: &How) -> Result<String> {
         );
         if !now.is_observed() || now.is_suspended() != wanted {
             return Ok(Some("waiting for the operator".into()));
+        }
+        if !wanted
+            && now
+                .status
+                .condition(READY)
+                .is_some_and(|it| it.reason == REGION_INACTIVE)
+        {
+            return Ok(None);
         }
         if !wanted {
             let holding = |name| now.status.condition(name).filter(|it| it.status == "True");

@@ -13,6 +13,7 @@ mod moves;
 mod operations;
 mod order;
 mod promote;
+mod region;
 mod report;
 mod request;
 mod shards;
@@ -118,6 +119,9 @@ enum Command {
     Promote(promote::Promote),
     /// Stop PostgreSQL on a database member and keep it stopped, preserving its data
     Fence(database::Fence),
+    /// Show or change which of the shop's two regions is active
+    #[command(subcommand)]
+    Region(region::Command),
     /// Run failover drills, which inject a fault and measure the recovery
     #[command(subcommand)]
     Drill(drill::Command),
@@ -235,6 +239,7 @@ async fn run(
         Command::Switchover(it) => database::switchover(&find(&None).await?, &it).await?.into(),
         Command::Promote(it) => promote::promote(&find(&None).await?, &it).await?.into(),
         Command::Fence(it) => database::fence(&find(&None).await?, &it).await?.into(),
+        Command::Region(it) => region::carry_out(&find(&None).await?, it).await?,
         Command::Drill(it) => drill::carry_out(&find(&None).await?, it).await?,
         Command::Backup(it) => backup::carry_out(&find(&None).await?, it).await?.into(),
         Command::Restore(it) => backup::restore(&find(&None).await?, &it).await?.into(),

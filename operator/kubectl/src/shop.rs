@@ -11,6 +11,7 @@ use kube::{Api, Resource, ResourceExt};
 use serde::Deserialize;
 use serde_json::Value;
 use shop_api::condition::{READY, STALLED, SUSPENDED};
+use shop_api::region::RegionPhase;
 use shop_api::{ShopDeployment, ShopDeploymentStatus};
 use shop_plan::component::observability::{self, RUNBOOKS};
 use shop_plan::decide::Refused;
@@ -113,6 +114,12 @@ impl Shop {
         self.status
             .condition(READY)
             .is_some_and(|ready| ready.reason == SUSPENDED)
+    }
+
+    /// Whether this cluster is the standby region of the shop.
+    pub fn is_standby(&self) -> bool {
+        let region = self.status.region.as_ref();
+        region.is_some_and(|it| it.phase == RegionPhase::Standby)
     }
 
     /// Why no edit takes effect.

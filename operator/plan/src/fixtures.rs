@@ -21,6 +21,7 @@ pub fn inputs() -> Inputs {
         image_pull_secrets: vec![],
         version: "0.1.0".into(),
         operator_namespace: "shop-system".into(),
+        region: None,
         prices: crate::capacity::Prices::built_in(),
         now: jiff::Timestamp::from_second(1_764_000_000).expect("a second in 2025"),
     }

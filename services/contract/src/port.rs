@@ -44,6 +44,10 @@ pub const SEARCH_TRANSPORT: u16 = 9300;
 pub const STORAGE: u16 = 7070;
 /// Where a pod tells the free space of its volume, if its server does not.
 pub const FREE_SPACE: u16 = 7071;
+/// The region link's ports for the other region, for this region's standby leaders, and for the operator.
+pub const LINK_PEER: u16 = 7443;
+pub const LINK_REPLICATION: u16 = 7432;
+pub const LINK_CONTROL: u16 = 7444;
 /// The operator's health and metrics.
 pub const OPERATOR_ADMIN: u16 = 8080;
 /// Where the collector takes spans; its health and metrics are at [`SERVICE_ADMIN`].

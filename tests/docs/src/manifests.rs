@@ -84,6 +84,7 @@ fn accept(document: Value) -> Result<()> {
         image_pull_secrets: Vec::new(),
         version: env!("CARGO_PKG_VERSION").to_owned(),
         operator_namespace: "shop-system".to_owned(),
+        region: None,
         prices: Prices::built_in(),
         now: jiff::Timestamp::now(),
     };

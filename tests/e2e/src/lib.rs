@@ -25,6 +25,7 @@ pub mod pod;
 pub mod postgres;
 pub mod rabbitmq;
 pub mod receiver;
+pub mod regions;
 pub mod seed;
 pub mod shop;
 pub mod spec;

@@ -26,6 +26,7 @@ struct Operator {
 impl Operator {
     fn new(prices: Option<PathBuf>) -> Self {
         let settings = Settings {
+            region: None,
             images: fixtures::inputs().images,
             image_pull_secrets: Vec::new(),
             namespace: "shop-system".into(),

@@ -18,6 +18,8 @@ use shop_plan::datastore::external::External;
 use shop_plan::datastore::{Target, View};
 use shop_plan::digest::digest_of;
 use shop_plan::observed::{Observed, Seen};
+use shop_plan::operation::region;
+use shop_plan::shop::ValidatedShop;
 use shop_plan::task::SecretRef;
 use shop_plan::thresholds::Thresholds;
 use std::collections::BTreeMap;
@@ -29,6 +31,8 @@ use std::time::{Duration, Instant};
 const HEALTHY_INTERVAL: Duration = Duration::from_secs(30);
 /// So that a backlog reaches its autoscaler within 30 s.
 const AUTOSCALED_INTERVAL: Duration = Duration::from_secs(20);
+/// So that a region soon learns of a failover in the other.
+const TWO_REGIONS_INTERVAL: Duration = Duration::from_secs(10);
 const UNHEALTHY_INTERVAL: Duration = Duration::from_secs(4);
 /// While pods come and go. In a drain they do so all the time, on nodes that are busy enough.
 const SHORTEST_INTERVAL: Duration = Duration::from_secs(1);
@@ -95,6 +99,16 @@ impl Polling {
     }
 }
 
+/// The longest interval between two polls of a shop with two regions.
+pub fn region_interval(shop: &ValidatedShop, seen: &Observed) -> Option<Duration> {
+    shop.region.as_ref()?;
+    Some(if region::is_changing(shop, seen) {
+        SHORTEST_INTERVAL
+    } else {
+        TWO_REGIONS_INTERVAL
+    })
+}
+
 /// Records what a reconcile has found for the following polls, and returns their present interval.
 pub fn configure(
     memory: &mut memory::Shop,
@@ -102,6 +116,7 @@ pub fn configure(
     seen: &Observed,
     thresholds: Thresholds,
     is_healthy: bool,
+    region_interval: Option<Duration>,
 ) -> Duration {
     let versions = Vec::from_iter(memory.secrets.values().map(|secret| &secret.resource_version));
     let identity = memory.certificates.tls.as_ref().and_then(|tls| tls.identity().ok());
@@ -119,8 +134,9 @@ pub fn configure(
     }
     memory.polling.thresholds = thresholds;
     memory.polling.is_healthy = is_healthy;
-    memory.polling.longest_interval = match seen.autoscalers.known() {
-        Some(autoscalers) if !autoscalers.is_empty() => AUTOSCALED_INTERVAL,
+    memory.polling.longest_interval = match (region_interval, seen.autoscalers.known()) {
+        (Some(interval), _) => interval,
+        (None, Some(autoscalers)) if !autoscalers.is_empty() => AUTOSCALED_INTERVAL,
         _ => HEALTHY_INTERVAL,
     };
     if is_healthy {
@@ -255,6 +271,7 @@ fn is_answer(view: &Seen<View>) -> bool {
         Some(View::Gateway(reports)) => !reports.is_empty(),
         Some(View::Workers(reports)) => !reports.is_empty(),
         Some(View::SelfManaged(reports)) => !reports.is_empty(),
+        Some(View::Region(view)) => view.peer.is_ok() || !view.leaders.is_empty(),
         Some(View::Postgres(_) | View::RabbitMq(_) | View::Storage(_) | View::Observability(_) | View::External(_)) => {
             true
         }
@@ -349,7 +366,7 @@ mod tests {
         let (mut memory, seen) = (memory::Shop::default(), shop_plan::fixtures::empty_world());
         let is_kept = |memory: &mut memory::Shop| {
             memory.polling.kept.insert("demo-redis".into(), Kept::default());
-            configure(memory, &key, &seen, Thresholds::default(), true);
+            configure(memory, &key, &seen, Thresholds::default(), true, None);
             !memory.polling.kept.is_empty()
         };
         assert_eq!([is_kept(&mut memory), is_kept(&mut memory)], [false, true]);

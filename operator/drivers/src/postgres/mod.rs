@@ -11,6 +11,7 @@ mod logins;
 mod monitor;
 mod patroni;
 mod pooler;
+pub mod region;
 mod restore_point;
 mod standby;
 pub(crate) mod statistics;
@@ -137,6 +138,14 @@ pub(crate) async fn run(task: &Task, secrets: &Secrets<'_>) -> Result<String, Er
             restore_point::order(&superuser(host, superuser_password, secrets).await?, order).await?;
             Ok(order.clone())
         }
+        Task::MarkHandover {
+            host,
+            superuser_password,
+            id,
+        } => {
+            region::mark_handover(&superuser(host, superuser_password, secrets).await?, id).await?;
+            Ok(String::new())
+        }
         Task::EnsureConfig { members, config, .. } => {
             let ensure =
                 |password: String| async move { Ok(patroni::ensure_config(members, tls, &password, config).await?) };
@@ -178,7 +187,7 @@ async fn as_operator<T, Attempt: Future<Output = Result<T, Error>>>(
 }
 
 /// While its password is being changed, with the one that the server takes.
-async fn superuser(host: &str, password: &SecretRef, secrets: &Secrets<'_>) -> Result<Login, Error> {
+pub(crate) async fn superuser(host: &str, password: &SecretRef, secrets: &Secrets<'_>) -> Result<Login, Error> {
     let mut login = Login {
         host: host.to_owned(),
         port: POSTGRES,

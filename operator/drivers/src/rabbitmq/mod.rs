@@ -17,7 +17,7 @@ pub use error::RabbitError;
 
 use crate::{Error, Report, Secrets};
 use api::{Api, Request};
-use shop_contract::event::VHOST;
+use shop_contract::event::{QUEUES, VHOST};
 use shop_kit_tls::Tls;
 use shop_plan::component::rabbitmq::{ADMIN, Broker, Ports, Task, USER, View};
 use std::time::Duration;
@@ -100,6 +100,13 @@ pub(crate) async fn run(task: &Task, secrets: &Secrets<'_>) -> Result<String, Er
                 .await?;
             Ok(String::new())
         }
+        Task::Refill(broker, _) => {
+            let refill = |password| async move { Ok(refill(&Admin::of(broker, password, secrets)).await?) };
+            secrets
+                .with_either(&broker.admin_password, Error::is_wrong_password, refill)
+                .await?;
+            Ok(String::new())
+        }
         Task::Purge(broker, _) => {
             let purge = |password| async move { Ok(purge(&Admin::of(broker, password, secrets), VHOST).await?) };
             secrets
@@ -126,9 +133,28 @@ async fn set_leaving(admin: &Admin, pod: Option<&str>) -> Result<(), RabbitError
     }
 }
 
-/// Twice: a message may be on its way from one queue to another.
+/// Without their markers, the outboxes publish their retained events again. Dead letters are kept for a person.
+pub async fn refill(admin: &Admin) -> Result<(), RabbitError> {
+    let is_dead_letters = |name: &str| QUEUES.iter().any(|queue| queue.dead_letters == name);
+    purge_except(admin, VHOST, is_dead_letters).await?;
+    let api = Api::new(admin)?;
+    let exchanges: Option<Vec<seen::Exchange>> = api.get_definition(&["exchanges", VHOST]).await?;
+    for exchange in exchanges.iter().flatten() {
+        if let Some(step) = topology::delete_marker(VHOST, exchange) {
+            api.send(&step.request, &step.words).await?;
+        }
+    }
+    Ok(())
+}
+
 async fn purge(admin: &Admin, vhost: &str) -> Result<(), RabbitError> {
-    let (api, queues) = (Api::new(admin)?, layout::queues());
+    purge_except(admin, vhost, |_| false).await
+}
+
+/// Twice: a message may be on its way from one queue to another.
+async fn purge_except(admin: &Admin, vhost: &str, is_kept: fn(&str) -> bool) -> Result<(), RabbitError> {
+    let (api, mut queues) = (Api::new(admin)?, layout::queues());
+    queues.retain(|queue| !is_kept(queue.name));
     for queue in queues.iter().chain(&queues) {
         let request = Request {
             method: reqwest::Method::DELETE,

@@ -198,7 +198,7 @@ fn queue(seen: &Seen, vhost: &str, name: &str, nodes: Option<u16>) -> Option<Ste
 
 /// An outbox whose mark is missing publishes again what a lost queue may have held. Last, because that needs the queue and
 /// its bindings.
-fn delete_marker(vhost: &str, exchange: &Exchange) -> Option<Step> {
+pub(super) fn delete_marker(vhost: &str, exchange: &Exchange) -> Option<Step> {
     let path = ["exchanges", vhost, exchange.name.as_str()].map(str::to_owned);
     exchange.name.starts_with(OUTBOX_MARK).then(|| Step {
         words: format!("removal of {}, so that this outbox is published again", exchange.name),

@@ -9,6 +9,7 @@ use crate::shop::Shop;
 use crate::terminal::note;
 use anyhow::{Result, ensure};
 use jiff::{SignedDuration, Timestamp};
+use shop_api::region::RegionPhase;
 use shop_contract::database::CATALOG;
 use shop_plan::component::postgres::CONTAINER;
 use shop_plan::datastore::postgres::backup::POINT_NAME;
@@ -126,6 +127,12 @@ async fn agent(shop: &Shop, shard: &Shard, arguments: &[&str], limit: Duration) 
         refuse(format!("{} has no spec.backup in effect", shop.name))
     );
     ensure!(!shop.is_suspended(), refuse(format!("shop {} is suspended", shop.name)));
+    if let Some(it) = shop.status.region.as_ref().filter(|it| it.phase != RegionPhase::Active) {
+        let (name, phase) = (&it.name, it.phase);
+        return Err(refuse(format!(
+            "region {name} is {phase:?}: run this command in the active region"
+        )));
+    }
     let primary = shard
         .primary()
         .ok_or_else(|| refuse(format!("{} has no primary", shard.name)))?;

@@ -13,7 +13,8 @@ use serde::Serialize;
 use shop_api::backup::Phase;
 use shop_api::condition::{
     CAPACITY_SUFFICIENT, CURRENCY_NOT_SUPPORTED, DEGRADED, ENCRYPTED, EXTERNAL_DATABASES, KEY_MISMATCH, KEY_REFUSED,
-    NO_RATE_LIMIT, PAYMENTS_LIVE, READY, RECOVERABLE, REDUNDANT, RESTORED, ROLLING_OUT, STALLED, VALID,
+    NO_RATE_LIMIT, PAYMENTS_LIVE, READY, RECOVERABLE, REDUNDANT, REGION_REPLICATING, RESTORED, ROLLING_OUT, STALLED,
+    VALID,
 };
 use shop_contract::gateway::SHARED_ADDRESS;
 use shop_operator::VERSION;
@@ -148,7 +149,13 @@ pub fn shop(shop: &Shop, operator: &Operator) -> Vec<Check> {
         .unless(shop.is_suspended(), Failed, "the shop is suspended", resume)
         .unless(is_closed, Failed, &shop.status.message, ""),
     ];
-    if shop.is_suspended() || is_closed {
+    if shop.status.region.is_some() && !shop.is_suspended() {
+        // A standby region serves no customers, so only its replication can be checked.
+        checks.retain(|it| it.name != "ready" || !shop.is_standby());
+        let streams = "every database streams to the standby region";
+        checks.push(condition("regions", REGION_REPLICATING, "True", streams, ""));
+    }
+    if shop.is_suspended() || is_closed || shop.is_standby() {
         return checks;
     }
     let budgets = &shop.status.error_budget_left;

@@ -18,7 +18,7 @@ use kube::api::ListParams;
 use metrics::Metrics;
 use serde::Serialize;
 use shop_api::ShopDeploymentStatus;
-use shop_api::condition::{DEGRADED, READY, REDUNDANT, STALLED, VALID};
+use shop_api::condition::{DEGRADED, READY, REDUNDANT, REGION_REPLICATING, STALLED, VALID};
 use std::io::IsTerminal;
 use std::time::Duration;
 
@@ -34,6 +34,8 @@ enum State {
     Degraded,
     NotReady,
     Suspended,
+    /// The standby region of a shop, whose databases are replicating.
+    Standby,
     Unknown,
 }
 
@@ -69,7 +71,7 @@ pub async fn once(shop: &Shop, format: Format) -> Answer {
         text: format.print(&overview, |screen| {
             print::overview(screen, shop, &overview, Timestamp::now())
         }),
-        is_yes: matches!(overview.state, State::Ready | State::Degraded),
+        is_yes: matches!(overview.state, State::Ready | State::Degraded | State::Standby),
     }
 }
 
@@ -168,6 +170,9 @@ fn state(shop: &Shop, operator: &Operator, problems: &[Check]) -> (State, Option
     match condition(READY).map(|ready| ready.status.as_str()) {
         _ if matches!(operator, Operator::Away(_)) => (State::Unknown, None),
         Some("False") if shop.is_suspended() => (State::Suspended, since(READY)),
+        Some("False") if shop.is_standby() && condition(REGION_REPLICATING).is_some_and(|it| it.status == "True") => {
+            (State::Standby, since(READY))
+        }
         Some("False") => (State::NotReady, since(READY)),
         Some("True") => match failed.map(|(_, kind)| since(kind)).min() {
             Some(since) => (State::Degraded, since),

@@ -23,6 +23,7 @@ pub fn overview(screen: &mut Screen, shop: &Shop, overview: &Overview, now: Time
         State::Degraded => (Color::Yellow, "DEGRADED"),
         State::NotReady => (Color::Red, "NOT READY"),
         State::Suspended => (Color::Blue, "SUSPENDED"),
+        State::Standby => (Color::Blue, "STANDBY"),
         State::Unknown => (Color::Red, "UNKNOWN"),
     };
     let since = overview

@@ -14,7 +14,7 @@ use crate::operation::{rollout, synthetic_order, upgrade};
 use crate::passwords;
 use crate::shop::ValidatedShop;
 use crate::unreadable;
-use crate::validate::{cluster, validate};
+use crate::validate::{cluster, region, validate};
 use crate::validation::{ImmutableShape, Problem, Problems};
 use shop_api::ShopDeployment;
 use shop_api::condition::READY;
@@ -82,6 +82,7 @@ fn validated_with(
         backup::validation::check_edit(&valid, created, seen, &mut problems);
     }
     cluster::check_edit(&valid, seen, &mut problems);
+    region::check_edit(shop, &valid, seen, &mut problems);
     external::check_edit(&valid, release.upgrade_blocker.as_deref(), seen, &mut problems);
     if !problems.0.is_empty() {
         return Err(Refused::Invalid(problems.0));

@@ -4,6 +4,7 @@
 use crate::component::observability::{self, COLLECTOR, METRICS};
 use crate::component::{gateway, service};
 use crate::contract::{Caller, Listener};
+use crate::datastore::region::LINK;
 use crate::names;
 use crate::names::ALL_IN_ONE;
 use crate::object::{Body, Object, Wave};
@@ -30,7 +31,9 @@ fn policy(shop: &ValidatedShop, workload: &Object, listeners: &[Listener]) -> Op
         if last > first {
             rule["ports"][0]["endPort"] = json!(last);
         }
-        if !(listener.callers.contains(&Caller::Customers) && shop.spec.network_policy.gateway_namespaces.is_empty()) {
+        let is_public =
+            listener.callers.contains(&Caller::Customers) && shop.spec.network_policy.gateway_namespaces.is_empty();
+        if !is_public && !listener.callers.contains(&Caller::OtherRegion) {
             let callers = listener.callers.iter();
             rule["from"] = callers.flat_map(|caller| peers(shop, component, caller)).collect();
         }
@@ -83,6 +86,8 @@ fn peers(shop: &ValidatedShop, own: &str, caller: &Caller) -> Vec<Value> {
         }
         Caller::Gateway => vec![pods(gateway::NAME, gateway::NAME)],
         Caller::Collector => vec![pods(observability::NAME, COLLECTOR)],
+        Caller::RegionLink => vec![pods(LINK, LINK)],
+        Caller::OtherRegion => Vec::new(),
         Caller::Databases => {
             let labels = json!({names::INSTANCE: shop.name, names::COMPONENT: crate::component::postgres::NAME});
             vec![json!({"podSelector": {"matchLabels": labels}})]

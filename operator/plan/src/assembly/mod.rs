@@ -64,6 +64,9 @@ pub fn plan_with(components: &[Box<dyn Component>], shop: &ValidatedShop, seen: 
         let mut goes_live = None;
         if is_stopped {
             suspension::suspend(&id, &mut part, seen);
+        } else if operation::region::defers(shop, &id) {
+            defer_start(&mut part, &id, "this region to get its role");
+            part.tasks.clear();
         } else if let Some(need) = first_unserved(component.as_ref(), &health)?
             && !has_run(&id, seen)
         {
@@ -76,7 +79,7 @@ pub fn plan_with(components: &[Box<dyn Component>], shop: &ValidatedShop, seen: 
                 &id,
                 &format!("{database} to report that no restore was interrupted"),
             );
-        } else if only_watches && !shop.has_sold && !has_run(&id, seen) {
+        } else if only_watches && !shop.has_sold && !shop.is_inactive_region() && !has_run(&id, seen) {
             defer_start(&mut part, &id, "the first synthetic order");
         } else {
             let planned = plan.objects.len();
@@ -116,6 +119,8 @@ fn healths(components: &[Box<dyn Component>], shop: &ValidatedShop, seen: &Obser
         if shop.suspend {
             // What still runs is counted: it is on its way out.
             health = Health::new(State::Suspended, "suspended; the data is kept", health.ready, 0);
+        } else if operation::region::stops(shop, &component.id()) {
+            health = Health::new(State::Suspended, "runs only in the active region", health.ready, 0);
         }
         (component.id(), health)
     };

@@ -16,6 +16,7 @@ pub mod postgres;
 mod prerequisites;
 pub mod rabbitmq;
 pub mod redis;
+pub mod region_link;
 pub mod self_managed;
 pub(crate) mod service;
 pub mod storage;
@@ -80,6 +81,9 @@ pub fn all(shop: &ValidatedShop) -> Vec<Box<dyn Component>> {
         }));
     }
     components.push(Box::new(gateway::Gateway));
+    if let Some(settings) = &shop.region {
+        components.push(Box::new(region_link::RegionLink(settings.clone())));
+    }
     for part in shop.datastores.observability.iter().flat_map(observability::parts) {
         components.push(Box::new(part));
     }
@@ -127,6 +131,7 @@ pub fn targets(shop: &str, seen: &Observed) -> BTreeMap<String, Target> {
         .filter_map(target)
         .chain(gateway::target(shop, seen))
         .chain(service::worker_reports::target(shop, seen))
+        .chain(region_link::target(shop, seen))
         .collect()
 }
 

@@ -18,7 +18,7 @@ pub const FLOORS: &str = "kept.json";
 /// That of the format of all records of the shop. A release writes it when an earlier one would misread them.
 const FORMAT: &str = "format";
 /// The newest format that this release understands. Records without the key have format 2.
-const KNOWN_FORMAT: u32 = 6;
+const KNOWN_FORMAT: u32 = 7;
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct AcceptedSpec {
@@ -38,7 +38,11 @@ pub fn text(spec: &ShopDeploymentSpec) -> String {
 /// An operator of format 2 would restart the databases with a user who does not own their files, or create empty
 /// datastores in place of the external ones. One of format 3 would start services that cannot find payments in the shards.
 /// One of format 4 would remove the servers of `inventory`, and one of format 5 those of `content` and `analytics`.
+/// One of format 6 would start the services in a region that is not active.
 pub fn format(spec: &ShopDeploymentSpec) -> Option<(&'static str, String)> {
+    if spec.multi_region.is_some() {
+        return Some((FORMAT, "7".into()));
+    }
     if spec.postgres.content.is_some() || spec.postgres.analytics.is_some() {
         return Some((FORMAT, "6".into()));
     }
@@ -130,7 +134,8 @@ mod tests {
             (FORMAT, "4", None),
             (FORMAT, "5", None),
             (FORMAT, "6", None),
-            (FORMAT, "7", Some("format 7")),
+            (FORMAT, "7", None),
+            (FORMAT, "8", Some("format 8")),
             (FORMAT, "3-beta", Some("install 0.1.0+1a2b3c4d")),
             (FLOORS, r#"{"orders": {"standbys": 1, "later": true}}"#, None),
             (FLOORS, r#"{"orders": {"standbys": "#, Some("kept.json")),

@@ -156,6 +156,10 @@ pub enum Caller {
     Drills,
     Gateway,
     Collector,
+    /// The pods of this region's link.
+    RegionLink,
+    /// Anybody, because the address of the other region's link is not known. It is admitted by its certificate.
+    OtherRegion,
     /// Their members and poolers.
     Databases,
     /// The namespace in which drills rehearse restores.

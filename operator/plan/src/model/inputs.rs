@@ -59,6 +59,8 @@ pub struct Inputs {
     pub version: String,
     /// Namespace of the operator's own pod, for a shop that no installation has claimed yet.
     pub operator_namespace: String,
+    /// The name of the region in which the operator runs (a chart value).
+    pub region: Option<String>,
     /// Or what is wrong with them, which stops nothing.
     pub prices: Result<Prices, String>,
     /// The clock, read once. Code that compares it with a time must also report that time in [`crate::deadline`].

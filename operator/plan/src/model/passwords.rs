@@ -31,6 +31,8 @@ pub struct Passwords {
     pub changed: BTreeMap<String, Option<String>>,
     /// Keys of which two different values are accepted.
     pub changing: BTreeSet<String>,
+    /// The digest of the values that two regions must share: see [`is_shared_by_regions`].
+    pub shared_digest: String,
     /// What [`names::ROTATE_ANNOTATION`] said when values were generated last.
     pub rotate: String,
 }
@@ -73,6 +75,15 @@ impl Step {
     pub(crate) fn of_pod(pod: &ObjectMeta) -> Option<Self> {
         Self::of_key(template::annotation(pod, names::PASSWORDS_ANNOTATION)?)
     }
+}
+
+/// Whether a key of the Secret in use belongs to the replicated data, or to what customers and webhook receivers hold.
+pub fn is_shared_by_regions(name: &str) -> bool {
+    let of_database = name.strip_suffix("-password");
+    let others = ["postgres-superuser", "postgres-monitor"];
+    of_database.is_some_and(|it| shop_contract::database::KNOWN.contains(&it))
+        || others.contains(&name)
+        || [key::TOKEN_SEED, key::WEBHOOK_SECRET, key::LOGIN_SUFFIX].contains(&name)
 }
 
 /// The present one. Should the Secret be lost, the pods still know it.

@@ -4,7 +4,7 @@
 use crate::arbiter::{Operation, Stage};
 use crate::capacity::{Demand, Prices};
 use crate::datastore::postgres::Database;
-use crate::datastore::{Datastores, gateway};
+use crate::datastore::{Datastores, gateway, region};
 use crate::object::ComponentId;
 use crate::passwords::Step;
 use crate::transfer::Subject;
@@ -14,6 +14,7 @@ use k8s_openapi::api::core::v1::ResourceRequirements;
 use serde::Serialize;
 use shop_api::ShopDeploymentSpec;
 use shop_api::autoscaling::Behavior;
+use shop_api::region::RegionPhase;
 use shop_api::spec::{DegradeMode, GatewayServiceType, IpFamilyPolicy, Pods, ServiceMetadata};
 use shop_contract::service::BuiltIn;
 use std::collections::BTreeMap;
@@ -61,6 +62,9 @@ pub struct ValidatedShop {
     /// As they were last recorded.
     #[serde(skip)]
     pub transfers: BTreeMap<Subject, shop_api::transfer::TransferStatus>,
+    /// `None`: the shop runs in one region.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub region: Option<region::Settings>,
     /// See [`crate::passwords::Step`].
     pub password_step: Step,
     /// Deployments that stay at an earlier step for now.
@@ -278,6 +282,14 @@ impl ValidatedShop {
             .blocker(&pending)
             .filter(|_| self.release.upgrade_blocker.is_some());
         pending.or(wanted.blocker(&self.operations)).cloned()
+    }
+    /// Whether the shop has two regions, and this one must not serve customers.
+    pub fn is_inactive_region(&self) -> bool {
+        self.region.as_ref().is_some_and(|it| it.phase() != RegionPhase::Active)
+    }
+    /// Whether the databases are standbys of another region, or are fenced.
+    pub fn has_read_only_databases(&self) -> bool {
+        self.region.as_ref().is_some_and(|it| !it.has_primaries())
     }
     /// By its label `name`.
     pub fn scaled(&self, part: &str) -> Option<Scaled<'_>> {

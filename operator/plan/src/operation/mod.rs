@@ -15,6 +15,7 @@ pub mod moves;
 pub mod password_rotation;
 mod planned_set;
 mod preflight;
+pub mod region;
 pub(crate) mod restore;
 pub mod rollout;
 pub mod rotate;
@@ -34,7 +35,7 @@ use crate::observed::Observed;
 use crate::shop::ValidatedShop;
 
 /// The operations that act on the whole plan, in the order in which they see it.
-const SHOP_WIDE: [fn(&ValidatedShop, &Observed, &mut Plan); 8] = [
+const SHOP_WIDE: [fn(&ValidatedShop, &Observed, &mut Plan); 9] = [
     migrate_from_single_process::migrate_services,
     password_rotation::plan,
     |shop, seen, plan| {
@@ -47,6 +48,7 @@ const SHOP_WIDE: [fn(&ValidatedShop, &Observed, &mut Plan); 8] = [
     restore::plan,
     moves::plan,
     transfer::plan,
+    region::plan,
     deletion::gate,
 ];
 
@@ -64,7 +66,7 @@ pub(crate) fn objects(shop: &ValidatedShop, component: &ComponentId, seen: &Obse
 
 /// Whether a component must have no pods now.
 pub(crate) fn stops(shop: &ValidatedShop, component: &ComponentId, seen: &Observed) -> bool {
-    shop.suspend || restore::stops(shop, component, seen)
+    shop.suspend || region::stops(shop, component) || restore::stops(shop, component, seen)
 }
 
 /// The database that must answer before a component may start.

@@ -5,6 +5,7 @@
 
 use crate::component;
 use crate::datastore::postgres;
+use crate::datastore::region::LINK;
 use crate::health::{Health, State};
 use crate::names;
 use crate::object::ComponentId;
@@ -45,7 +46,7 @@ pub fn plan_synthetic_order(shop: &ValidatedShop, health: &BTreeMap<ComponentId,
         .map(|(_, health)| health)
         .collect();
     let starts = passed.is_empty() || passed.iter().any(|health| health.state == State::Progressing);
-    if shop.suspend || (starts && !shop.has_sold && !shop.is_overdue) {
+    if shop.suspend || shop.is_inactive_region() || (starts && !shop.has_sold && !shop.is_overdue) {
         return None;
     }
     Some(Task::PlaceSyntheticOrder {
@@ -66,7 +67,7 @@ pub fn plan_synthetic_order(shop: &ValidatedShop, health: &BTreeMap<ComponentId,
 pub fn is_on_order_path(id: &ComponentId, shop: &ValidatedShop) -> bool {
     // A checkout needs neither of these. The first order waits for them, so that a shop is not ready before it is restored.
     let is_aside = shop.has_sold && [CONTENT, ANALYTICS].map(postgres::component).contains(id);
-    if is_aside || shop.added_databases().any(|it| it.component() == *id) {
+    if is_aside || id.0 == LINK || shop.added_databases().any(|it| it.component() == *id) {
         return false;
     }
     let Some(name) = id.0.strip_prefix("service/") else {

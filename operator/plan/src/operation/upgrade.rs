@@ -67,7 +67,7 @@ pub fn release(shop: &ShopDeployment, inputs: &Inputs, seen: &Observed) -> Resul
     let is_needed = restarts_pods(&accepted.spec, &shop.spec)
         && !seen.others.iter().any(has_failed)
         && (blocking_operation(status).is_none() || !is_well(status));
-    if goes_on || !status.has_sold() || is_needed {
+    if goes_on || !status.is_established() || is_needed {
         return Ok(Release::new(newest));
     }
     Ok(match blocker(&peer(shop), &newest, inputs.now, seen) {
@@ -133,6 +133,7 @@ fn without_harmless(spec: &ShopDeploymentSpec) -> ShopDeploymentSpec {
         maintenance_windows: Vec::new(),
         deletion_protection: true,
         managed_by: None,
+        multi_region: None,
         observability: Observability {
             mode: spec.observability.mode,
             traces: spec.observability.traces.clone(),
@@ -241,10 +242,16 @@ fn describe(shop: &Peer, newest: &str) -> String {
 pub fn is_finished(shop: &ValidatedShop, plan: &Plan, seen: &Observed) -> bool {
     let order = seen.synthetic_order.known().filter(|order| order.succeeded);
     let tested: Option<Timestamp> = order.and_then(|order| order.at.parse().ok());
-    let Some(tested) = tested else { return false };
+    // A region that is not active takes no orders, so its pods only have to be ready.
+    let Some(tested) = shop.is_inactive_region().then_some(shop.now).or(tested) else {
+        return false;
+    };
     let counts = |id: &ComponentId| {
         let mut custom = shop.services.iter().filter(|service| service.built_in.is_none());
-        !only_watches(&id.0) && !custom.any(|service| id.0.strip_prefix("service/") == Some(service.name.as_str()))
+        let is_stopped = super::region::stops(shop, id);
+        !only_watches(&id.0)
+            && !is_stopped
+            && !custom.any(|service| id.0.strip_prefix("service/") == Some(service.name.as_str()))
     };
     let mut health = plan.health.iter().filter(|(id, _)| counts(id));
     let mut objects = plan.objects.iter().filter(|object| counts(&object.component));

@@ -54,6 +54,7 @@ pub fn has_operation_in_progress(object: &ShopDeployment, planned: &Planned, see
     is_upgrading
         || is_restoring
         || is_moving
+        || crate::operation::region::is_changing(shop, seen)
         || awaits_certificates
         || autoscale::has_raised_minimum(seen)
         || !seen.contested.is_empty()

@@ -6,12 +6,12 @@ use crate::component::workload_status::only_rolls_out;
 use crate::health::{Health, State};
 use crate::object::ComponentId;
 use crate::pod;
-use shop_api::condition::{CHECKOUT_FAILS, DEGRADED, ROLLING_OUT};
+use shop_api::condition::{CHECKOUT_FAILS, DEGRADED, REGION_INACTIVE, ROLLING_OUT};
 use std::collections::BTreeSet;
 
 pub fn set(facts: &Facts, ready: &Ready, conditions: &mut Conditions) {
     // Until the first order parts are merely on their way, unless waiting does not help them.
-    let has_sold = ready.status != "False" || ready.reason == CHECKOUT_FAILS;
+    let has_sold = ready.status != "False" || [CHECKOUT_FAILS, REGION_INACTIVE].contains(&ready.reason.as_str());
     let is_degraded = |state: State| match state {
         State::Unavailable => true,
         State::Degraded | State::Progressing => has_sold,

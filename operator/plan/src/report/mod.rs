@@ -23,6 +23,7 @@ mod programmed;
 mod ready;
 mod reconciling;
 mod redundant;
+mod region;
 mod summary;
 
 use crate::component::{gateway, only_watches};
@@ -95,6 +96,7 @@ pub fn report(shop: &ShopDeployment, outcome: Outcome, seen: &Observed, now: Tim
             components::fill(&mut status, running, seen);
             capacity::fill(&mut status, running);
             backup::fill(&mut status, &mut conditions, shop, running, seen);
+            region::fill(&mut status, &mut conditions, running.shop, seen);
             status.payment_transfer = transfer::status(Subject::Payments, running.shop, seen);
             status.stock_transfer = transfer::status(Subject::Stock, running.shop, seen);
             status.content_transfer = transfer::status(Subject::Content, running.shop, seen);

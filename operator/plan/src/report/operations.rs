@@ -8,6 +8,7 @@ use crate::operation::rollout;
 use crate::transfer::Subject;
 use shop_api::condition::RESTORED;
 use shop_api::operation::{OperationState, OperationStatus};
+use shop_api::region::RegionPhase;
 use shop_api::transfer::TransferPhase;
 use shop_api::{ShopDeploymentStatus, backup, moves};
 
@@ -16,6 +17,7 @@ const SHOP: &str = "shop";
 pub fn of(status: &ShopDeploymentStatus, running: Running, conditions: &Conditions) -> Vec<OperationStatus> {
     let Running { shop, plan, .. } = running;
     let mut all = Vec::from_iter(restore(status, conditions));
+    all.extend(region_change(status));
     all.extend(upgrade(status, running));
     all.extend(
         shop.datastores
@@ -34,7 +36,9 @@ pub fn of(status: &ShopDeploymentStatus, running: Running, conditions: &Conditio
         }
     }));
     all.extend(plan.rotation.iter().map(|it| started("PasswordRotation", SHOP, it)));
-    all.extend(Subject::ALL.into_iter().filter_map(|it| transfer(it, status)));
+    // Only the workers of the active region know the state of a transfer.
+    let subjects = Subject::ALL.into_iter().filter(|_| !shop.is_inactive_region());
+    all.extend(subjects.filter_map(|it| transfer(it, status)));
     all.extend(status.drills.iter().filter_map(|drill| {
         let message = format!("running since {}", drill.running_since.as_ref()?);
         Some(OperationStatus {
@@ -70,6 +74,16 @@ fn restore(status: &ShopDeploymentStatus, conditions: &Conditions) -> Option<Ope
         phase: Some(format!("{:?}", it.phase)),
         cancel: can_cancel.then(|| "remove spec.backup.restoreTo".into()),
         ..started("Restore", SHOP, conditions.message(RESTORED))
+    })
+}
+
+fn region_change(status: &ShopDeploymentStatus) -> Option<OperationStatus> {
+    let it = status.region.as_ref().filter(|it| it.phase.is_changing())?;
+    let can_cancel = matches!(it.phase, RegionPhase::Stopping | RegionPhase::Demoting);
+    Some(OperationStatus {
+        phase: Some(format!("{:?}", it.phase)),
+        cancel: can_cancel.then(|| "kubectl shop region cancel".into()),
+        ..started("RegionChange", SHOP, &it.message)
     })
 }
 

@@ -8,7 +8,7 @@ use crate::observed::{Observed, Seen, SyntheticOrder};
 use crate::operation::synthetic_order::{INTERVAL, is_on_order_path};
 use crate::task::SYNTHETIC_ORDER;
 use jiff::Timestamp;
-use shop_api::condition::{CHECKOUT_FAILS, Condition, SUSPENDED};
+use shop_api::condition::{CHECKOUT_FAILS, Condition, REGION_INACTIVE, SUSPENDED};
 use std::time::Duration;
 
 /// A synthetic order that is older says nothing of now. Three intervals, so that a slow one or two change nothing.
@@ -67,6 +67,14 @@ pub fn decide(facts: &Facts, before: Option<&Condition>) -> Ready {
     let shop = facts.running.shop;
     if shop.suspend {
         return no(SUSPENDED, "every workload is scaled to zero; the data is kept".into());
+    }
+    if let Some(region) = shop.region.as_ref().filter(|_| shop.is_inactive_region()) {
+        let message = format!(
+            "region {} is {:?}, and serves no customers",
+            region.own.name,
+            region.phase()
+        );
+        return no(REGION_INACTIVE, message);
     }
     match &facts.seen.synthetic_order {
         // One of before the shop was resumed says nothing of how it is now, whatever came of it.

@@ -9,6 +9,7 @@ use crate::decide::Refused;
 use crate::health::State;
 use crate::pod;
 use shop_api::condition::{CHECKOUT_FAILS, NODE_LOST, RECONCILING, STALLED, VALID};
+use shop_api::region::RegionPhase;
 use std::collections::{BTreeMap, BTreeSet};
 
 pub fn set(facts: &Facts, ready: &Ready, conditions: &mut Conditions) {
@@ -53,6 +54,14 @@ fn stall(facts: &Facts) -> Option<(&'static str, String)> {
     }
     if let Some(why) = crate::operation::moves::refusal(facts.running.shop) {
         return Some(("MoveRefused", why));
+    }
+    let region = facts.running.shop.region.as_ref();
+    if let Some(fenced) = region.filter(|it| it.phase() == RegionPhase::Fenced) {
+        let name = &fenced.own.name;
+        return Some((
+            "RegionFenced",
+            format!("region {name} is fenced: see kubectl shop region status"),
+        ));
     }
     if let Programming::Refused(why) = programmed::of(facts) {
         return Some(("ConfigurationRefused", why));
@@ -115,6 +124,9 @@ fn pending(facts: &Facts, ready: &Ready, conditions: &Conditions) -> Option<(&'s
     }
     if let Some(coming) = facts.first(&[State::Progressing]) {
         return Some(("Progressing", coming));
+    }
+    if shop.is_inactive_region() {
+        return None;
     }
     let passed = match facts.seen.synthetic_order.known() {
         Some(order) => order.succeeded && order.generation == shop.generation,

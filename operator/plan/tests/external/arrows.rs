@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::process::Command;
 
 /// What a crate may depend on, besides crates of others.
-const ALLOWED: [(&str, &[&str]); 14] = [
+const ALLOWED: [(&str, &[&str]); 15] = [
     (
         "shop-mover",
         &["shop-api", "shop-contract", "shop-kit-network", "shop-kit-tls"],
@@ -14,6 +14,7 @@ const ALLOWED: [(&str, &[&str]); 14] = [
     ("shop-contract", &[]),
     ("shop-sentinel", &[]),
     ("shop-faults", &[]),
+    ("shop-link", &["shop-kit-tls", "shop-plan"]),
     ("shop-workload", &[]),
     (
         "shop-gateway-agent",
@@ -43,6 +44,7 @@ const ALLOWED: [(&str, &[&str]); 14] = [
             "shop-contract",
             "shop-drivers",
             "shop-kit-tls",
+            "shop-link",
             "shop-plan",
         ],
     ),

@@ -34,6 +34,7 @@ impl World {
             image_pull_secrets: Vec::new(),
             version: format!("0.{}.0", self.release),
             operator_namespace: "shop-system".into(),
+            region: None,
             prices: PRICES.clone(),
             now: self.now,
         }

@@ -23,6 +23,8 @@ pub struct Member<A> {
     pub scope: String,
     /// The name of the pod.
     pub name: String,
+    /// Whether the cluster's first database is a clone of the other region's.
+    pub follows_other_region: bool,
 }
 
 /// What has to follow an inspection of the volume.
@@ -147,7 +149,8 @@ impl<A: Api> Member<A> {
             volume.set_aside()?;
             return self.repair(identifier, has_waited);
         }
-        if is_partial_clone || (identifier.is_none() && !self.is_first()) {
+        let needs_local_source = is_partial_clone || (identifier.is_none() && !self.is_first());
+        if needs_local_source && !self.follows_other_region {
             // The shop was recreated over its volumes, and the database may be in another member's.
             return Ok(Next::Wait);
         }

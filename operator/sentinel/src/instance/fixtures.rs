@@ -109,6 +109,7 @@ impl Fixture {
             volume: self.volume.clone(),
             scope: SCOPE.into(),
             name: name.into(),
+            follows_other_region: false,
         }
     }
 

@@ -29,6 +29,12 @@ pub fn synchronizes_slots() -> Result<bool> {
     Ok(shared["bootstrap"]["dcs"]["postgresql"]["parameters"]["sync_replication_slots"] == "on")
 }
 
+/// Whether the cluster copies its database from the other region instead of creating one.
+pub fn follows_other_region() -> Result<bool> {
+    let shared = read_shared(Path::new(FOLDER))?;
+    Ok(shared["bootstrap"]["dcs"]["standby_cluster"]["host"].is_string())
+}
+
 pub fn update_password() -> Result<()> {
     let text = fs::read(OWN_FILE).context("Patroni has not started yet")?;
     write_with_password(serde_json::from_slice(&text)?)

@@ -29,6 +29,7 @@ pub async fn run(patroni: &str) -> Result<()> {
         volume: Volume::of_pod(),
         scope,
         name: variable("POD_NAME")?,
+        follows_other_region: patroni_file::follows_other_region()?,
     };
     wait_while_fenced(&member).await?;
     forget_old_address(&member, &variable("POD_IP")?).await?;

@@ -210,6 +210,7 @@ impl Surroundings for Pod {
             volume: Volume::of_pod(),
             scope: scope.into(),
             name: self.name.clone(),
+            follows_other_region: false,
         };
         member.record_primary().await
     }

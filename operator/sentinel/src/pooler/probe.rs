@@ -32,12 +32,13 @@ const KNOCK: Duration = Duration::from_millis(200);
 
 /// The message is a record in the WAL that is flushed: it needs no table and no transaction id, and waits for no standby.
 /// With NULL for `$2` nothing is written. The statistics come from functions, because the joins in the views cost more than
-/// the rest of the statement.
+/// the rest of the statement. A WAL sender that serves the other region is connected to the link, which is no member.
 const PROBE: &str = "select case when not pg_is_in_recovery()
         then left(pg_walfile_name(pg_logical_emit_message(false, 'sentinel', '', $2)), 8) end,
     coalesce(array_agg(application_name)
         filter (where usesysid = 'postgres'::regrole and application_name like 'shop-sentinel%'), '{}'),
-    coalesce(array_agg(host(client_addr)) filter (where backend_type = 'walsender' and client_addr is not null), '{}'),
+    coalesce(array_agg(host(client_addr))
+        filter (where backend_type = 'walsender' and client_addr is not null and application_name not like 'region %'), '{}'),
     case when current_setting('synchronous_standby_names') <> '' and pg_has_role('pg_read_all_stats', 'usage')
         then (select coalesce(max(flush_lsn) - '0/0', 0)::int8 from pg_stat_get_wal_senders() where sync_state <> 'async') end,
     set_config('application_name', $1, false)

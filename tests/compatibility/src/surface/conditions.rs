@@ -5,7 +5,7 @@ use anyhow::Result;
 use regex::Regex;
 use shop_api::condition;
 
-pub const TYPES: [&str; 13] = [
+pub const TYPES: [&str; 14] = [
     condition::READY,
     condition::VALID,
     condition::DEGRADED,
@@ -13,6 +13,7 @@ pub const TYPES: [&str; 13] = [
     condition::STALLED,
     condition::REDUNDANT,
     condition::RECOVERABLE,
+    condition::REGION_REPLICATING,
     condition::RESTORED,
     condition::ENCRYPTED,
     condition::PROGRAMMED,
@@ -25,7 +26,8 @@ pub const TYPES: [&str; 13] = [
 pub const CONSTANTS: &str = "operator/api/src/condition.rs";
 
 /// The code that chooses reasons.
-const SOURCES: [&str; 6] = [
+const SOURCES: [&str; 7] = [
+    "operator/plan/src/component/region_link/replication.rs",
     "operator/plan/src/operation/backup",
     "operator/plan/src/operation/restore.rs",
     "operator/plan/src/assembly/decide.rs",
@@ -61,11 +63,12 @@ const FOREIGN: [&str; 22] = [
 ];
 
 /// The kinds in `status.operations`, which also look like reasons.
-const OPERATIONS: [&str; 8] = [
+const OPERATIONS: [&str; 9] = [
     "Drill",
     "Move",
     "PasswordRotation",
     "PaymentTransfer",
+    "RegionChange",
     "Restart",
     "Restore",
     "StockTransfer",

@@ -214,7 +214,8 @@ pub const LONG: [&str; 33] = [
 ];
 
 /// They make shops of their own, and need no demo shop.
-const ON_TINY_SHOPS: [&str; 11] = [
+const ON_TINY_SHOPS: [&str; 12] = [
+    "regions::",
     "external_datastores::",
     "lifecycle::",
     "strict_namespace::",

@@ -29,8 +29,12 @@ pub(super) fn cluster(body: &Value) -> Result<View, serde_json::Error> {
     let WireCluster { members, pause } = WireCluster::deserialize(body)?;
     let member = |member: WireMember| Member {
         name: member.name,
+        state: match (member.role.as_str(), member.state.as_str()) {
+            // Like a primary, it leads its cluster whether or not it reaches the other region.
+            ("standby_leader", "streaming" | "in archive recovery") => "running".into(),
+            _ => member.state,
+        },
         role: member.role,
-        state: member.state,
         lag_bytes: member.lag.as_ref().and_then(Value::as_u64),
         pending_restart: pending_restart(member.pending_restart_reason),
     };
@@ -73,17 +77,19 @@ pub(super) fn position(body: &Value) -> Option<u64> {
     at("received_location").max(at("replayed_location"))
 }
 
-/// What belongs to us whole: a parameter that is not wanted any more is removed. All other keys are left alone.
-const OURS: &str = "/postgresql/parameters";
+/// What belongs to us whole: an entry that is not wanted any more is removed. All other keys are left alone.
+const OURS: [&str; 2] = ["/postgresql/parameters", "/standby_cluster"];
 
 /// The smallest patch that makes `wanted` so in `present`; none when it is. A null removes a key.
 pub(super) fn difference(present: &Value, wanted: &Value) -> Option<Value> {
     let mut wanted = wanted.clone();
-    if let (Some(Value::Object(present)), Some(Value::Object(wanted))) =
-        (present.pointer(OURS), wanted.pointer_mut(OURS))
-    {
-        for key in present.keys() {
-            wanted.entry(key).or_insert(Value::Null);
+    for ours in OURS {
+        if let (Some(Value::Object(present)), Some(Value::Object(wanted))) =
+            (present.pointer(ours), wanted.pointer_mut(ours))
+        {
+            for key in present.keys() {
+                wanted.entry(key).or_insert(Value::Null);
+            }
         }
     }
     // A slot that was added with patronictl stays.
@@ -148,6 +154,30 @@ mod tests {
         );
         assert_eq!(cluster.members[1].pending_restart, ["huge_pages"]);
         assert!(cluster.paused);
+    }
+
+    #[test]
+    fn a_standby_leader_leads_whether_or_not_it_streams() {
+        for (state, leads) in [
+            ("streaming", true),
+            ("in archive recovery", true),
+            ("creating replica", false),
+        ] {
+            let body = json!({"members": [{"name": "a", "role": "standby_leader", "state": state}]});
+            assert_eq!(cluster(&body).unwrap().primary().is_some(), leads, "{state}");
+        }
+    }
+
+    #[test]
+    fn a_fenced_cluster_loses_its_source_and_only_a_null_promotes_it() {
+        let present = json!({"standby_cluster": {"host": "link", "port": 7432}});
+        let fenced = json!({"standby_cluster": {"restore_command": "false"}});
+        let patch = json!({"standby_cluster": {"host": null, "port": null, "restore_command": "false"}});
+        assert_eq!(difference(&present, &fenced), Some(patch));
+        assert_eq!(difference(&json!({}), &fenced), Some(fenced));
+        assert_eq!(difference(&present, &json!({})), None);
+        let promoted = json!({"standby_cluster": null});
+        assert_eq!(difference(&present, &promoted), Some(promoted));
     }
 
     #[test]

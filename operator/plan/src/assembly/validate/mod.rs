@@ -8,6 +8,7 @@ mod email;
 mod gateway;
 mod labels;
 mod pods;
+pub(super) mod region;
 mod replicas;
 mod service_settings;
 mod services;
@@ -73,7 +74,10 @@ pub fn validate(shop: &ShopDeployment, inputs: &Inputs, shape: &ImmutableShape) 
         release: Release::new(inputs.release()),
         operations: context.operations(),
         // Customers of a shop that has sold nothing yet lose nothing.
-        next_window: has_sold
+        next_window: shop
+            .status
+            .as_ref()
+            .is_some_and(ShopDeploymentStatus::is_established)
             .then(|| maintenance::next_opening(&shop.spec.maintenance_windows, inputs.now))
             .flatten(),
         generation: shop.metadata.generation.unwrap_or_default(),
@@ -88,6 +92,7 @@ pub fn validate(shop: &ShopDeployment, inputs: &Inputs, shape: &ImmutableShape) 
             .as_ref()
             .and_then(|status| status.restored_at.as_ref()?.parse().ok()),
         transfers,
+        region: region::validate(shop, &context, &mut problems),
         password_step: Default::default(),
         awaiting_their_turn: Default::default(),
         now: inputs.now,

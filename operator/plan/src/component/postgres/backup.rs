@@ -8,6 +8,7 @@ use crate::datastore::postgres::Addition;
 use crate::shop::ValidatedShop;
 use serde_json::{Value, json};
 use shop_api::backup::Repository;
+use shop_api::region::RegionPhase;
 use shop_api::spec::{ExternalStorage, ShopDeploymentSpec};
 use shop_contract::database::CATALOG;
 use std::collections::BTreeMap;
@@ -36,10 +37,13 @@ pub fn endpoint(shop: &ValidatedShop, repository: &Repository) -> String {
 }
 
 pub fn path(shop: &ValidatedShop, repository: &Repository) -> String {
-    repository
-        .path
-        .clone()
-        .unwrap_or_else(|| format!("/{}/{}", shop.namespace, shop.name))
+    let path = repository.path.clone();
+    let path = path.unwrap_or_else(|| format!("/{}/{}", shop.namespace, shop.name));
+    // After a failover, both regions can archive WAL files with the same name.
+    match &shop.region {
+        Some(region) => format!("{}-{}", path.trim_end_matches('/'), region.own.name),
+        None => path,
+    }
 }
 
 pub fn place(shop: &ValidatedShop, repository: &Repository) -> String {
@@ -67,9 +71,13 @@ pub fn repositories(shop: &ValidatedShop) -> impl Iterator<Item = (&'static str,
 }
 
 /// Whether the original servers may start with other data than an empty database. The shop's own store is not checked,
-/// because it starts after the databases.
+/// because it starts after the databases. A standby region clones its data, and so needs no check.
 pub fn guards_creation(shop: &ValidatedShop) -> bool {
-    repositories(shop).any(|(name, _, it)| name == RESTORE || store(shop, it).is_some())
+    let is_clone = shop
+        .region
+        .as_ref()
+        .is_some_and(|it| it.phase() == RegionPhase::Standby);
+    !is_clone && repositories(shop).any(|(name, _, it)| name == RESTORE || store(shop, it).is_some())
 }
 
 /// Whether `spec.backup` writes to another store than the shop's own.

@@ -5,7 +5,7 @@
 
 use super::Shard;
 use super::parameters::{SHARED_BUFFERS, parameters};
-use super::{sentinel, shards, slots};
+use super::{region, sentinel, shards, slots};
 pub use crate::datastore::postgres::PATRONI_PORT;
 use crate::names;
 use crate::shop::Bytes;
@@ -90,6 +90,8 @@ pub struct Dynamic {
     ignore_slots: Option<serde_json::Value>,
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     slots: BTreeMap<String, serde_json::Value>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    standby_cluster: Option<serde_json::Value>,
     /// Patroni only keeps it.
     sentinel: Option<sentinel::Policy>,
     postgresql: DynamicPostgresql,
@@ -130,14 +132,16 @@ pub fn dynamic(shard: &Shard<'_>, memory: Bytes, disk: Bytes) -> Dynamic {
         loop_wait: 5,
         retry_timeout: 5,
         maximum_lag_on_failover: 1 << 20,
-        primary_start_timeout: if shard.synchronous() { 0 } else { 300 },
-        synchronous_mode: shard.synchronous() || shard.database.replicas == 0,
+        primary_start_timeout: if shard.is_synchronous_as_primary() { 0 } else { 300 },
+        synchronous_mode: shard.is_synchronous_as_primary() || shard.database.replicas == 0,
         synchronous_mode_strict: false,
         synchronous_node_count: 1,
         failsafe_mode: true,
         ignore_slots: shard.is_moving().then(|| serde_json::json!([{"type": "logical"}])),
-        slots: slots::setting(shard),
-        sentinel: shard.database.failover,
+        slots: slots::setting(shard).into_iter().chain(region::slot(shard)).collect(),
+        standby_cluster: region::standby_cluster(shard),
+        // The sentinels would take a demoted primary for a failed one.
+        sentinel: shard.database.failover.filter(|_| !shard.shop.is_inactive_region()),
         postgresql: DynamicPostgresql {
             use_pg_rewind: true,
             use_slots: true,

@@ -208,6 +208,9 @@ fn unfinished(shard: &Shard<'_>, seen: &Observed) -> Option<(State, String)> {
             return Some((pooler.state, pooler.message));
         }
     }
+    if shard.shop.is_inactive_region() {
+        return None;
+    }
     let task = Task::from(tasks::database(shard, seen));
     if let Some(failure) = seen.failure_of(&task) {
         return Some((State::Degraded, format!("its database could not be created: {failure}")));

@@ -19,6 +19,7 @@ mod pg_settings;
 mod pod;
 mod pooler;
 pub mod records;
+mod region;
 pub(crate) mod restored_shards;
 pub(crate) mod rollout;
 pub(crate) mod sentinel;
@@ -43,8 +44,8 @@ use crate::observed::{Observed, Seen};
 use crate::shop::ValidatedShop;
 pub use client::standbys_environment;
 pub use config::{
-    DATA, FOLDER, MEMBER_ZONES, MONITOR, PATRONI_PORT, PATRONI_USER, POOLER_PORT, POSTGRES_PORT, READ_ONLY, ROLE_LABEL,
-    START_SCRIPT, SUPERUSER,
+    DATA, FOLDER, MEMBER_ZONES, MONITOR, PATRONI_PORT, PATRONI_USER, POOLER_PORT, POSTGRES_PORT, READ_ONLY,
+    REPLICATION, REWIND, ROLE_LABEL, START_SCRIPT, SUPERUSER,
 };
 pub use credentials::{MONITOR as MONITOR_PASSWORD, PATRONI as PATRONI_PASSWORD};
 pub use engine::Engine;
@@ -251,6 +252,7 @@ impl Shard<'_> {
         // Also a pooler that the spec no longer has: it may still run.
         let poolers = [Upstream::Primary, Upstream::Standbys].map(|upstream| upstream.label(self));
         let direct = poolers.iter().cloned().map(Caller::Own).chain([Caller::Drills]);
+        let direct = direct.chain(self.shop.region.as_ref().map(|_| Caller::RegionLink));
         let mut listeners = vec![
             Listener::new(&label, ports.postgres, clients.iter().cloned().chain(direct)),
             Listener::new(
@@ -283,8 +285,12 @@ impl Shard<'_> {
         }
     }
 
-    /// Whether commits wait for a standby: there must be one.
+    /// Whether commits wait for a standby: there must be one. A standby cluster has no commits of its own.
     pub fn synchronous(&self) -> bool {
+        self.is_synchronous_as_primary() && !self.shop.has_read_only_databases()
+    }
+
+    fn is_synchronous_as_primary(&self) -> bool {
         self.database.synchronous && self.database.replicas > 0
     }
 }

@@ -27,7 +27,7 @@ pub fn add(shard: &Shard<'_>, seen: &Observed, plan: &mut ComponentPlan) {
     plan.tasks.extend(again);
     let settings = (takes_settings(shard, seen) && !members.is_empty()).then(|| settings(shard, members, seen));
     let database = match require_ready_primary(shard, seen) {
-        Ok(()) => Some(database(shard, seen)),
+        Ok(()) => (!shard.shop.is_inactive_region()).then(|| database(shard, seen)),
         Err(reason) => {
             plan.waiting.push(Waiting {
                 component: shard.component.clone(),

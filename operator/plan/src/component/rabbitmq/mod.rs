@@ -26,7 +26,7 @@ use shop_contract::port::{
     AMQP, AMQP_TLS, RABBITMQ_CLUSTER, RABBITMQ_EPMD, RABBITMQ_MANAGEMENT, RABBITMQ_MANAGEMENT_TLS, RABBITMQ_METRICS,
 };
 use shop_contract::service::Uses;
-pub(crate) use tasks::purge;
+pub(crate) use tasks::{purge, refill};
 
 /// Administers through the management API; the operator's own.
 pub const ADMIN: &str = "operator";

@@ -37,6 +37,10 @@ pub fn purge(shop: &ValidatedShop, restore: &str) -> crate::Task {
     Task::Purge(of(shop), restore.into()).into()
 }
 
+pub fn refill(shop: &ValidatedShop, promotion: &str) -> crate::Task {
+    Task::Refill(of(shop), promotion.into()).into()
+}
+
 /// The same task whatever number of nodes is wanted.
 pub fn set_leaving(shop: &ValidatedShop, pod: Option<&str>) -> crate::Task {
     Task::SetLeaving(Broker { nodes: 0, ..of(shop) }, pod.map(str::to_owned)).into()

@@ -10,6 +10,7 @@ pub use rules::{Verdict, verdict};
 use shop_api::ShopDeploymentStatus;
 use shop_api::backup;
 use shop_api::moves::{MoveStatus, Phase};
+use shop_api::region::RegionPhase;
 use std::fmt;
 
 /// An operation, or the part of one that has its own rules.
@@ -31,6 +32,10 @@ pub enum Stage {
     /// The transfer of data into another database.
     Transfer(Subject),
     Drill,
+    /// The shop has a standby region. This lasts until `spec.multiRegion` is removed.
+    TwoRegions,
+    /// This region is not the active one, or is changing its role.
+    InactiveRegion,
 }
 
 /// A stage and what it acts on.
@@ -80,12 +85,13 @@ impl Operation {
     }
 }
 
-/// The moves, the restore, the upgrade and the transfers that a status reports as in progress.
+/// The moves, the restore, the upgrade, the transfers and the standby role that a status reports as in progress.
 pub fn in_status(status: &ShopDeploymentStatus) -> Vec<Operation> {
     let is_restoring = status
         .restore
         .as_ref()
         .is_some_and(|it| it.phase != backup::Phase::Done);
+    let is_inactive = status.region.as_ref().is_some_and(|it| it.phase != RegionPhase::Active);
     let moves = status
         .moves
         .iter()
@@ -94,6 +100,7 @@ pub fn in_status(status: &ShopDeploymentStatus) -> Vec<Operation> {
         .chain(is_restoring.then(|| Operation::of_shop(Stage::Restore)))
         .chain(status.upgrading_to.iter().map(|_| Operation::of_shop(Stage::Upgrade)))
         .chain(transfers(status))
+        .chain(is_inactive.then(|| Operation::of_shop(Stage::InactiveRegion)))
         .collect()
 }
 
@@ -114,6 +121,8 @@ impl fmt::Display for Operation {
             Stage::PasswordRotation => "the password rotation",
             Stage::Transfer(subject) => return write!(f, "the transfer of {}", subject.terms().title),
             Stage::Drill => "the drill",
+            Stage::TwoRegions => "the removal of spec.multiRegion",
+            Stage::InactiveRegion => "the standby role of this region",
         })?;
         self.database.iter().try_for_each(|name| write!(f, " of {name}"))
     }

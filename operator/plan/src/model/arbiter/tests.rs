@@ -3,7 +3,9 @@ use super::Stage::{
 };
 use super::*;
 
-const STAGES: [Stage; 13] = [
+const STAGES: [Stage; 15] = [
+    Stage::TwoRegions,
+    Stage::InactiveRegion,
     Copy,
     Cutover,
     UndoWindow,

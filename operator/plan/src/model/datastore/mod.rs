@@ -7,6 +7,7 @@ pub mod observability;
 pub mod postgres;
 pub mod rabbitmq;
 pub mod redis;
+pub mod region;
 pub mod self_managed;
 pub mod storage;
 pub mod workers;
@@ -46,6 +47,7 @@ pub enum View {
     SelfManaged(self_managed::View),
     External(external::View),
     Workers(workers::View),
+    Region(Box<region::View>),
 }
 
 /// Whom to ask for it.
@@ -63,6 +65,7 @@ pub enum Target {
     External(external::External),
     /// The URL of each polled worker's metrics, by pod.
     Workers(BTreeMap<String, String>),
+    Region(region::Target),
 }
 
 /// Work on a datastore, carried out by its driver.
@@ -194,6 +197,13 @@ impl View {
         }
     }
 
+    pub fn region(&self) -> Option<&region::View> {
+        match self {
+            View::Region(view) => Some(view),
+            _ => None,
+        }
+    }
+
     /// How many bytes each standby is behind its primary, by pod, where it is known: a figure for metrics.
     pub fn lag(&self) -> Vec<(&str, u64)> {
         match self {
@@ -205,6 +215,7 @@ impl View {
             | View::Gateway(_)
             | View::SelfManaged(_)
             | View::Workers(_)
+            | View::Region(_)
             | View::External(_) => Vec::new(),
         }
     }
@@ -220,6 +231,7 @@ impl View {
             | View::Gateway(_)
             | View::SelfManaged(_)
             | View::Workers(_)
+            | View::Region(_)
             | View::External(_) => Vec::new(),
         }
     }
@@ -230,6 +242,7 @@ impl View {
             View::Postgres(view) => View::Postgres(view.steady()),
             View::RabbitMq(view) => View::RabbitMq(view.steady()),
             View::External(view) => View::External(view.steady()),
+            View::Region(view) => View::Region(view.steady().into()),
             View::Redis(_)
             | View::Storage(_)
             | View::Observability(_)

@@ -112,6 +112,9 @@ pub enum Task {
     EnsureTopology(Broker),
     /// Empties all queues, for the restore that is named.
     Purge(Broker, String),
+    /// Empties all queues except the dead letters, and has the outboxes publish their retained events again. It runs once
+    /// for each promotion of a region, which is named.
+    Refill(Broker, String),
     /// Asks the cluster to remove the node of this pod, or none.
     SetLeaving(Broker, Option<String>),
 }
@@ -127,6 +130,10 @@ impl Task {
             Task::SetLeaving(broker, _) => Summary {
                 secrets: vec![broker.admin_password.clone()],
                 ..Summary::new("resize_rabbitmq", &broker.host)
+            },
+            Task::Refill(broker, _) => Summary {
+                secrets: vec![broker.admin_password.clone()],
+                ..Summary::new("refill_rabbitmq", &broker.host)
             },
             Task::Purge(broker, _) => Summary {
                 secrets: vec![broker.admin_password.clone()],

@@ -54,7 +54,12 @@ impl Context<'_> {
         });
         let is_upgrading = status.version != self.inputs.release() || status.upgrading_to.is_some();
         let restarts = self.shape.restarting.iter();
-        [(is_upgrading, Stage::Upgrade), (is_restoring, Stage::Restore)]
+        let stages = [
+            (is_upgrading, Stage::Upgrade),
+            (is_restoring, Stage::Restore),
+            (self.spec.multi_region.is_some(), Stage::TwoRegions),
+        ];
+        stages
             .into_iter()
             .filter(|(is_so, _)| *is_so)
             .map(|(_, stage)| Operation::of_shop(stage))

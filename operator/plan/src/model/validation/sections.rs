@@ -42,6 +42,7 @@ pub fn sections(spec: &ShopDeploymentSpec) -> Vec<Section<'_>> {
         overcommit: _,
         default_cpu_limit: _,
         failure_domain: _,
+        multi_region,
         pod_security: _,
         pods,
         service_metadata,
@@ -94,6 +95,10 @@ pub fn sections(spec: &ShopDeploymentSpec) -> Vec<Section<'_>> {
             .iter()
             .map(|storage| Section::new("storage", &storage.pods, &storage.service_metadata)),
     );
+    sections.extend(multi_region.iter().map(|it| Section {
+        field: "spec.multiRegion.link".into(),
+        ..Section::new(crate::datastore::region::LINK, &None, &it.link.service_metadata)
+    }));
     for (name, members) in [
         ("kafka", kafka.as_ref().map(|it| &it.members)),
         ("opensearch", opensearch.as_ref().map(|it| &it.members)),

@@ -97,7 +97,10 @@ fn restore_command(shop: &ValidatedShop, repository: &Repository, point: &str) -
     (source["path"], source["point"]) = (json!(path), json!(point));
     let prefix = format!("{path:.MAX_PREFIX$}");
     let new_path = format!("{}-{point}", prefix.trim_end_matches('/'));
-    let patch = json!({"spec": {"restoreFrom": source, "backup": {"path": new_path}}});
+    let mut patch = json!({"spec": {"restoreFrom": source, "backup": {"path": new_path}}});
+    if shop.region.is_some() {
+        patch["spec"]["multiRegion"] = json!(null);
+    }
     // A quotation mark would end the shell's argument.
     let patch = patch.to_string().replace('\'', r"\u0027");
     format!(

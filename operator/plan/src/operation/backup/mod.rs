@@ -17,7 +17,7 @@ use crate::{names, pod};
 use jiff::civil::DateTime;
 use jiff::{SignedDuration, Timestamp};
 use shop_api::backup::{Backup, BackupStatus, Phase};
-use shop_api::condition::{RESTORING, SUSPENDED};
+use shop_api::condition::{REGION_INACTIVE, RESTORING, SUSPENDED};
 use shop_api::drill::DrillSummary;
 use shop_contract::database::{ANALYTICS, CATALOG, CONTENT, INVENTORY, ORDERS, PAYMENTS};
 
@@ -102,7 +102,8 @@ pub fn restore_point(shop: &ValidatedShop, seen: &Observed) -> Option<crate::Tas
 
 /// Not while the store is away or a volume nearly full: each try ends a file of WAL.
 pub(super) fn due_point(shop: &ValidatedShop, seen: &Observed) -> Option<crate::Task> {
-    shop.spec.backup.as_ref().filter(|_| !shop.suspend && shop.has_sold)?;
+    let is_open = !shop.suspend && shop.has_sold && !shop.is_inactive_region();
+    shop.spec.backup.as_ref().filter(|_| is_open)?;
     // Also at the former place, while the new one waits for a maintenance window.
     let place = |shard: &Shard<'_>| {
         let told = shard.view(seen).known()?.backup.as_deref()?;
@@ -164,6 +165,13 @@ pub fn verdict<'a>(
     let no = |reason, why: &str| ("False", reason, format!("{why}; {reach}"));
     if shop.suspend {
         return ("Unknown", SUSPENDED, reach);
+    }
+    if shop.is_inactive_region() {
+        return (
+            "Unknown",
+            REGION_INACTIVE,
+            format!("only the active region takes backups; {reach}"),
+        );
     }
     if let Some((reason, message)) = creation::verdict(shop, &backup.repository, seen) {
         return ("False", reason, message);

@@ -17,7 +17,7 @@ fn world(step: u32, minutes: i64, key: &str) -> Observed {
         updated: shop().now - SignedDuration::from_mins(minutes),
         changed: BTreeMap::from_iter((step == 0).then(|| (key.to_owned(), None))),
         changing: [key.to_owned()].into(),
-        rotate: String::new(),
+        ..Passwords::default()
     };
     Observed {
         passwords: Seen::Known(found),

@@ -67,8 +67,8 @@ pub fn plan(shop: &ValidatedShop, seen: &Observed, plan: &mut Plan) {
     use TransferPhase::{Preparing, Waiting as IsWaiting};
     for subject in Subject::ALL {
         plan.tasks.extend(added_database::missing_marks(shop, subject, seen));
-        let pending =
-            status(subject, shop, seen).filter(|it| !shop.suspend && matches!(it.phase, IsWaiting | Preparing));
+        let has_workers = !shop.suspend && !shop.is_inactive_region();
+        let pending = status(subject, shop, seen).filter(|it| has_workers && matches!(it.phase, IsWaiting | Preparing));
         let mut services = shop.services.iter();
         let worker = services.find(|it| [subject.terms().service, ALL_IN_ONE].contains(&it.name.as_str()));
         plan.waiting.extend(pending.zip(worker).map(|(status, worker)| Waiting {

@@ -265,6 +265,20 @@ fn a_partial_clone_is_made_again_with_and_without_the_marker() {
     }
 }
 
+#[test]
+fn an_interrupted_clone_of_the_other_region_begins_again() {
+    for files in partial_clones() {
+        for (identifier, expected) in [(None, Next::Start), (Some(""), Next::ReleaseBootstrap)] {
+            let fixture = Fixture::new(&marked(&files));
+            let mut member = fixture.member("x-1");
+            assert_eq!(member.repair(identifier, false).unwrap(), Next::Wait);
+            member.follows_other_region = true;
+            assert_eq!(member.repair(identifier, false).unwrap(), expected);
+            assert!(member.volume.entries().unwrap().is_empty(), "{files:?}");
+        }
+    }
+}
+
 #[tokio::test]
 async fn what_cannot_be_read_is_not_touched() {
     let complete = || Fixture::new(&marked(&of(YOUNG)));

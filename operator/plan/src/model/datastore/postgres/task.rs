@@ -49,6 +49,12 @@ pub enum Task {
         superuser_password: SecretRef,
         order: String,
     },
+    /// Records the ID of an evacuation on the primary behind `host`. A standby that has the ID has all earlier commits.
+    MarkHandover {
+        host: String,
+        superuser_password: SecretRef,
+        id: String,
+    },
     /// In all databases of the shop.
     MakeRestorePoint {
         primaries: Vec<super::backup::Primary>,
@@ -84,6 +90,14 @@ impl Task {
             } => Summary {
                 secrets: vec![superuser_password.clone()],
                 ..Summary::new("restore", host)
+            },
+            Task::MarkHandover {
+                host,
+                superuser_password,
+                ..
+            } => Summary {
+                secrets: vec![superuser_password.clone()],
+                ..Summary::new("mark_handover", host)
             },
             Task::EnsureConfig { scope, members, .. } => Summary {
                 secrets: password_of(members),

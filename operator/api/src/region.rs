@@ -1,0 +1,231 @@
+//! `spec.multiRegion` and `status.region`. See docs/regions.md.
+
+use crate::component::gateway::{GatewaySecretRef, GatewayServiceType};
+use crate::component::pods::ServiceMetadata;
+use crate::component::resources::Resources;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use std::fmt;
+
+/// Says which region a shop belongs to, in place of the operator's chart value `region`.
+pub const REGION_ANNOTATION: &str = "shop-operator.io/region";
+/// Holds a [`Request`].
+pub const REQUEST_ANNOTATION: &str = "shop-operator.io/region-request";
+
+const NAME: &str = "^[a-z]([a-z0-9-]*[a-z0-9])?$";
+
+/// The two regions of a shop, and the link between them.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct MultiRegion {
+    /// The two regions. Each is a Kubernetes cluster with its own operator, whose chart value `region` is one of these
+    /// names.
+    #[schemars(length(min = 2, max = 2))]
+    pub regions: Vec<Region>,
+    /// The region in which a new shop starts, and to which `kubectl shop region failback` returns. Changing it never
+    /// changes which region is active.
+    #[schemars(length(max = 20), regex(pattern = NAME))]
+    pub preferred_region: String,
+    /// How the databases replicate to the standby region. With `Asynchronous`, commits do not wait for the other
+    /// region, a failover loses the commits that have not arrived there, and only a person can start a failover.
+    pub replication: Replication,
+    /// The pods and the Service that connect this region to the other.
+    pub link: Link,
+}
+
+/// A Kubernetes cluster that runs the shop.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct Region {
+    /// The name of the region, with at most 20 characters.
+    #[schemars(length(max = 20), regex(pattern = NAME))]
+    pub name: String,
+    /// The DNS name or IP address at which the other region reaches this region's link. The certificate of this
+    /// region's link must be valid for it.
+    #[schemars(length(min = 1, max = 253))]
+    pub address: String,
+    /// The port at that address. Defaults to 7443, which is the port of the link's Service.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(range(min = 1))]
+    pub port: Option<u16>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub enum Replication {
+    Asynchronous,
+}
+
+/// The link between the regions.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct Link {
+    /// A Secret with the link's certificate in `tls.crt` and `tls.key`, and the certificate authority of the other
+    /// region's link in `ca.crt`. The certificate must allow both server and client authentication. A renewed
+    /// certificate is used without a restart.
+    pub secret_ref: GatewaySecretRef,
+    /// The type of the Service to which the other region connects. Defaults to `LoadBalancer`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub service_type: Option<GatewayServiceType>,
+    /// The node port of that Service, from 30000 to 32767. It requires the `serviceType` `NodePort`. By default, the
+    /// cluster allocates a port.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(range(min = 30000, max = 32767))]
+    pub node_port: Option<u16>,
+    /// The CPU and memory of each link pod. Changing them triggers a rolling update of the link.
+    #[serde(default)]
+    pub resources: Resources,
+    #[serde(flatten)]
+    pub service_metadata: ServiceMetadata,
+}
+
+/// The role of this cluster in a shop with two regions.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase", default)]
+pub struct RegionStatus {
+    /// The name of this region.
+    pub name: String,
+    /// The role of this region, or the step of a change of roles. Only an `Active` region runs the gateway and the
+    /// services. A `Standby` region replicates from it. A `Joining` region has no databases yet. A `Fenced` region
+    /// keeps its databases read-only and unchanged until a person decides. An evacuated region passes through
+    /// `Stopping`, `Demoting` and `HandedOver`, and its successor through `TakingOver` and `Promoting`.
+    pub phase: RegionPhase,
+    /// A number that grows with every change of the active region. If both regions claim to be active, the region with
+    /// the lower epoch is fenced.
+    pub epoch: u32,
+    /// A human-readable description of the role, or of what the current step waits for.
+    pub message: String,
+    /// The evacuation that is in progress, or by which this region became active.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub handover: Option<Handover>,
+    /// The value of the annotation `shop-operator.io/region-request` that the operator handled last.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub request: Option<String>,
+    /// The reason why that request was refused or its evacuation was cancelled. It is absent if the request succeeded
+    /// or is in progress.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub refusal: Option<String>,
+    /// The other region, as it last described itself. It is absent while that region cannot be reached.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub peer: Option<PeerStatus>,
+    /// The replication between the regions, for each shard of each database.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub databases: Vec<ReplicationStatus>,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub enum RegionPhase {
+    #[default]
+    Joining,
+    Active,
+    Standby,
+    Fenced,
+    Stopping,
+    Demoting,
+    HandedOver,
+    TakingOver,
+    Promoting,
+    #[serde(other)]
+    Unknown,
+}
+
+/// An evacuation, in which the active region hands its role to the standby region without data loss.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase", default)]
+pub struct Handover {
+    /// The unique ID of the evacuation.
+    pub id: String,
+    /// The time at which the evacuation began, in RFC 3339 format.
+    pub started_at: String,
+    /// The position in the write-ahead log (WAL), in bytes, at which each shard stopped. The other region is promoted
+    /// only after it has replayed all of them.
+    #[serde(skip_serializing_if = "std::collections::BTreeMap::is_empty")]
+    pub positions: std::collections::BTreeMap<String, i64>,
+}
+
+/// The other region.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase", default)]
+pub struct PeerStatus {
+    /// The name of the other region.
+    pub name: String,
+    /// The phase of the other region.
+    pub phase: RegionPhase,
+    /// The epoch of the other region.
+    pub epoch: u32,
+}
+
+/// The replication of one shard between the regions.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase", default)]
+pub struct ReplicationStatus {
+    /// The name of the shard, such as `orders-0`.
+    pub name: String,
+    /// True if the write-ahead log (WAL) is being streamed between the regions.
+    pub streaming: bool,
+    /// How much WAL the standby region lacks: `< 1 MiB`, `< 16 MiB` or `≥ 16 MiB`. It is absent unless the shard is
+    /// streaming.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub lag: Option<String>,
+    /// The time of the last commit that this region has replayed, in RFC 3339 format. A failover loses all later
+    /// commits. It is reported only by a standby that is not streaming and has replayed a commit since it started.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub last_commit: Option<String>,
+}
+
+/// What a person asks of a region. It names the ShopDeployment and the epoch, so that a copy of the annotation in
+/// another cluster or in an old manifest has no effect.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Request {
+    pub action: Action,
+    pub shop_uid: String,
+    pub epoch: u32,
+    pub id: String,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Action {
+    Evacuate,
+    Cancel,
+    Failover,
+}
+
+impl Action {
+    pub const ALL: [Self; 3] = [Self::Evacuate, Self::Cancel, Self::Failover];
+
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Evacuate => "evacuate",
+            Self::Cancel => "cancel",
+            Self::Failover => "failover",
+        }
+    }
+}
+
+impl Request {
+    /// Reads `ACTION/UID/EPOCH/ID`.
+    pub fn parse(text: &str) -> Option<Self> {
+        let [action, shop_uid, epoch, id] = Vec::from_iter(text.split('/')).try_into().ok()?;
+        let is_id = (1..=63).contains(&id.len()) && id.bytes().all(|it| it.is_ascii_alphanumeric() || it == b'-');
+        Some(Self {
+            action: Action::ALL.into_iter().find(|it| it.name() == action)?,
+            shop_uid: shop_uid.into(),
+            epoch: epoch.parse().ok()?,
+            id: is_id.then(|| id.into())?,
+        })
+    }
+}
+
+impl fmt::Display for Request {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}/{}/{}/{}", self.action.name(), self.shop_uid, self.epoch, self.id)
+    }
+}
+
+impl RegionPhase {
+    /// Whether the region is in the middle of a change of roles.
+    pub fn is_changing(self) -> bool {
+        matches!(
+            self,
+            Self::Stopping | Self::Demoting | Self::HandedOver | Self::TakingOver | Self::Promoting
+        )
+    }
+}

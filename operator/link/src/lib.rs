@@ -1,0 +1,166 @@
+//! `shop-operator link`: connects the two regions of a shop. Each region has its own certificate authority, so a
+//! replication connection consists of three TLS sessions:
+//!
+//! ```text
+//! standby leader ──► this region's link ──► the other region's link ──► leader of the same shard
+//! ```
+//!
+//! See docs/decisions/standby-region.md.
+
+mod peer;
+mod postgres;
+#[cfg(test)]
+mod tests;
+mod transport;
+
+use anyhow::{Context, Result, ensure};
+use futures::future::BoxFuture;
+use peer::{Hello, Wanted};
+use shop_kit_tls::Tls;
+use shop_plan::datastore::region::{APPLICATION_PREFIX, Config, Record};
+use std::sync::Arc;
+use std::time::Duration;
+use tokio::io::{AsyncWriteExt, copy_bidirectional_with_sizes};
+use tokio::net::{TcpListener, TcpStream};
+use tokio::time::timeout;
+use transport::{Accepted, Connected};
+
+/// The time that a connection gets until it only carries data.
+const SETUP: Duration = Duration::from_secs(10);
+/// The time that the other region gets to send its record.
+const RECORD: Duration = Duration::from_secs(5);
+const BUFFER_BYTES: usize = 64 << 10;
+
+/// Returns this region's current record.
+pub type RecordSource = Box<dyn Fn() -> BoxFuture<'static, Result<Record>> + Send + Sync>;
+
+pub struct Link {
+    pub config: Config,
+    /// The certificate that the shop's own authority has issued for the link.
+    pub local: Tls,
+    pub record: RecordSource,
+}
+
+pub struct Listeners {
+    /// For the other region's link.
+    pub peer: TcpListener,
+    /// For this region's PostgreSQL servers.
+    pub replication: TcpListener,
+    /// For the operator.
+    pub control: TcpListener,
+}
+
+impl Link {
+    /// Serves until the future is dropped.
+    pub async fn serve(self, listeners: Listeners) {
+        let link = Arc::new(self);
+        tokio::join!(
+            transport::serve("peer", listeners.peer, |it| link.clone().answer_peer(it)),
+            transport::serve("replication", listeners.replication, |it| link
+                .clone()
+                .forward_member(it)),
+            transport::serve("control", listeners.control, |it| link.clone().answer_operator(it)),
+        );
+    }
+
+    /// Sends the other region's record, or the reason why it cannot be read.
+    async fn answer_operator(self: Arc<Self>, stream: TcpStream) -> Result<()> {
+        let mut operator = timeout(SETUP, transport::accept(stream, &self.local)).await??;
+        let record = timeout(RECORD, self.ask_for_record()).await;
+        let record = record.unwrap_or_else(|_| {
+            let Config {
+                peer_host, peer_port, ..
+            } = &self.config;
+            anyhow::bail!("{peer_host}, port {peer_port}, has not answered within {RECORD:?}")
+        });
+        let answer = record.map_err(|error| format!("{error:#}"));
+        operator.write_all(&serde_json::to_vec(&answer)?).await?;
+        Ok(operator.shutdown().await?)
+    }
+
+    async fn ask_for_record(&self) -> Result<Record> {
+        let (_, record) = peer::call(&self.config, Wanted::Record).await?;
+        let record = record.context("the other region has sent no record")?;
+        ensure!(
+            record.region == self.config.peer_region,
+            "the other cluster has the record of region {:.63}",
+            record.region
+        );
+        Ok(record)
+    }
+
+    /// A member reaches only the shard for which its certificate was issued.
+    async fn forward_member(self: Arc<Self>, stream: TcpStream) -> Result<()> {
+        let setup = async {
+            let mut member = postgres::accept(stream, &self.local).await?;
+            let mut shards = self.config.shards.iter();
+            let shard = shards.find(|(_, it)| transport::has_name(member.get_ref().1, &it.host));
+            let (label, _) = shard.context("the client does not have the certificate of a database")?;
+            let startup = postgres::Startup::read(&mut member).await?;
+            match self.ask_for_shard(label).await {
+                Ok(mut peer) => {
+                    startup.write(&mut peer).await?;
+                    Ok((member, peer))
+                }
+                Err(error) => {
+                    postgres::refuse(&mut member, &format!("region link: {error:#}")).await?;
+                    Err(error.context(format!("{label} cannot reach the other region")))
+                }
+            }
+        };
+        let (member, peer) = timeout(SETUP, setup).await??;
+        relay(member, peer).await;
+        Ok(())
+    }
+
+    async fn ask_for_shard(&self, label: &str) -> Result<Connected> {
+        let (label, epoch) = (label.to_owned(), (self.record)().await?.epoch);
+        Ok(peer::call(&self.config, Wanted::Shard { label, epoch }).await?.0)
+    }
+
+    async fn answer_peer(self: Arc<Self>, stream: TcpStream) -> Result<()> {
+        if let Some((peer, leader)) = timeout(SETUP, self.set_up_peer(stream)).await?? {
+            relay(peer, leader).await;
+        }
+        Ok(())
+    }
+
+    /// Returns the connections to relay, unless the other region has only asked for the record.
+    async fn set_up_peer(&self, stream: TcpStream) -> Result<Option<(Accepted, Connected)>> {
+        let (mut peer, Hello { wanted, .. }) = peer::accept(stream, &self.config).await?;
+        let Wanted::Shard { label, epoch } = wanted else {
+            let record = (self.record)().await.context("it cannot read its record");
+            peer::answer(&mut peer, record.map(Some)).await?;
+            peer.shutdown().await?;
+            return Ok(None);
+        };
+        let mut leader = match self.connect_to_leader(&label, epoch).await {
+            Ok(leader) => leader,
+            Err(error) => return peer::answer(&mut peer, Err(error)).await.map(|()| None),
+        };
+        peer::answer(&mut peer, Ok(None)).await?;
+        let name = format!("{APPLICATION_PREFIX}{}", self.config.peer_region);
+        let startup = postgres::Startup::read(&mut peer).await?.for_replication(&name)?;
+        startup.write(&mut leader).await?;
+        Ok(Some((peer, leader)))
+    }
+
+    async fn connect_to_leader(&self, label: &str, epoch: u32) -> Result<Connected> {
+        let record = (self.record)().await.context("it cannot read its record")?;
+        ensure!(
+            record.is_source_for(epoch),
+            "it is {:?} at epoch {}, and so is no source for a region at epoch {epoch}",
+            record.phase,
+            record.epoch
+        );
+        let shard = self.config.shards.get(label);
+        let shard = shard.with_context(|| format!("it has no shard {label:.63}"))?;
+        let connected = postgres::connect(&shard.host, shard.port, &Tls::Folder(shard.tls.clone().into())).await;
+        connected.with_context(|| format!("it cannot connect to the leader of {label}"))
+    }
+}
+
+/// PostgreSQL logs why a connection has ended, so the link does not.
+async fn relay(mut client: Accepted, mut server: Connected) {
+    let _ = copy_bidirectional_with_sizes(&mut client, &mut server, BUFFER_BYTES, BUFFER_BYTES).await;
+}

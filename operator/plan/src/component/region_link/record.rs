@@ -1,0 +1,59 @@
+//! What this region tells the other. The role in it is the one that the status has recorded, so a region never announces
+//! a role that it could forget.
+
+use super::shards;
+use crate::component::postgres::Shard;
+use crate::component::{self, postgres, rabbitmq, redis, service};
+use crate::datastore::region::{Record, Settings};
+use crate::observed::Observed;
+use crate::shop::ValidatedShop;
+use crate::{names, pod};
+use std::collections::BTreeMap;
+
+const NEEDED: [&str; 3] = [postgres::NAME, redis::NAME, rabbitmq::NAME];
+
+pub fn record(shop: &ValidatedShop, region: &Settings, seen: &Observed) -> Record {
+    let has_leader = |shard: &Shard<'_>| shard.view(seen).known().is_some_and(|it| it.primary().is_some());
+    let passwords = seen.passwords.known().map(|it| it.shared_digest.clone());
+    Record {
+        region: region.own.name.clone(),
+        phase: region.phase(),
+        epoch: region.role.epoch,
+        handover: region.role.handover.clone(),
+        preferred_region: region.preferred.clone(),
+        layout: layout(shop),
+        passwords: passwords.unwrap_or_default(),
+        has_leaders: shards(shop).iter().all(has_leader),
+        has_datastores: has_datastores(shop, seen),
+        has_services: service_pod(seen).is_some(),
+    }
+}
+
+fn has_datastores(shop: &ValidatedShop, seen: &Observed) -> bool {
+    let mut needed = component::all(shop);
+    needed.retain(|it| component::engine(&it.id().0).is_some_and(|engine| NEEDED.contains(&engine.name())));
+    needed.iter().all(|it| it.health(shop, seen).serves())
+}
+
+fn layout(shop: &ValidatedShop) -> BTreeMap<String, String> {
+    let mut layout = BTreeMap::new();
+    for database in &shop.datastores.databases {
+        let (first, last) = (database.first, database.first + database.shards - 1);
+        let servers = format!("shards {first} to {last} on PostgreSQL {}", database.version);
+        layout.insert(format!("spec.postgres.{}", database.name), servers);
+    }
+    let in_shards = shop.spec.postgres.has_payments_in_shards();
+    let payments = if in_shards { "orders" } else { "payments" };
+    layout.insert("spec.postgres.paymentsDatabase".into(), payments.into());
+    layout
+}
+
+/// Describes a pod of a service that may be running. A pod on a lost node does not count, because it cannot be stopped.
+pub fn service_pod(seen: &Observed) -> Option<String> {
+    let Some(pods) = seen.pods.known() else {
+        return Some("pods that cannot be listed".into());
+    };
+    let mut running = pods.iter().filter(|it| !pod::is_replaced(it) && !pod::is_stranded(it));
+    let found = running.find(|it| pod::label(it, names::COMPONENT) == Some(service::NAME))?;
+    Some(format!("pod {}", pod::name(found)))
+}

@@ -1,0 +1,312 @@
+//! Two regions run the real rules against a model of their databases, in a random order and with stale observations.
+
+use super::super::roles::Facts;
+use crate::component::region_link::replication::{Problem, Regions};
+use crate::datastore::region::{Leader, Record};
+use proptest::prelude::*;
+use proptest::test_runner::TestRunner;
+use shop_api::region::Action;
+use shop_api::region::RegionPhase::{
+    self, Active, Demoting, Fenced, HandedOver, Promoting, Standby, Stopping, TakingOver,
+};
+use std::cell::Cell;
+use std::collections::BTreeMap;
+
+const SHARDS: [&str; 2] = ["catalog-0", "orders-0"];
+
+#[derive(Clone, Debug, PartialEq)]
+enum Entry {
+    Order(u32),
+    Mark(String),
+    /// What PostgreSQL writes at a promotion or a shutdown.
+    Checkpoint(u32),
+}
+
+#[derive(Clone, Debug, Default)]
+struct Database {
+    log: Vec<Entry>,
+    is_primary: bool,
+}
+
+#[derive(Clone, Debug)]
+struct Region {
+    /// As the status has it.
+    role: Record,
+    /// As the link serves it.
+    published: Record,
+    peer: Option<Record>,
+    leaders: BTreeMap<String, Option<Leader>>,
+    databases: [Database; 2],
+    has_services: bool,
+}
+
+#[derive(Clone, Copy, Debug)]
+enum Step {
+    Decide,
+    Publish,
+    PollPeer,
+    PollLeaders,
+    ScaleServices,
+    Configure(usize),
+    Replicate(usize),
+    Sell(usize),
+    /// A local failover to an asynchronous standby loses the mark of an evacuation.
+    LoseMark(usize),
+    ToggleLink,
+    Request(Action),
+}
+
+const ROUND: [Step; 9] = [
+    Step::Decide,
+    Step::Publish,
+    Step::ScaleServices,
+    Step::Configure(0),
+    Step::Configure(1),
+    Step::Replicate(0),
+    Step::Replicate(1),
+    Step::PollLeaders,
+    Step::PollPeer,
+];
+
+struct World {
+    regions: [Region; 2],
+    is_linked: bool,
+    acknowledged: Vec<(usize, Entry)>,
+    /// Whether a person has accepted a loss of data.
+    was_forced: bool,
+    clock: u32,
+    handovers: u32,
+}
+
+impl World {
+    fn new() -> Self {
+        let region = |name: &str, phase| {
+            let role = Record {
+                region: name.into(),
+                phase,
+                epoch: 1,
+                passwords: "same".into(),
+                has_datastores: true,
+                ..Record::default()
+            };
+            let database = Database {
+                log: Vec::new(),
+                is_primary: phase == Active,
+            };
+            Region {
+                published: role.clone(),
+                role,
+                peer: None,
+                leaders: SHARDS.map(|it| (it.to_owned(), None)).into(),
+                databases: [database.clone(), database],
+                has_services: false,
+            }
+        };
+        Self {
+            regions: [region("east", Active), region("west", Standby)],
+            is_linked: true,
+            acknowledged: Vec::new(),
+            was_forced: false,
+            clock: 0,
+            handovers: 0,
+        }
+    }
+
+    fn step(&mut self, side: usize, step: Step) {
+        self.clock += 1;
+        let [own, other] = self.regions.get_disjoint_mut([side, 1 - side]).unwrap();
+        let follows = |region: &Region| matches!(region.role.phase, Standby | TakingOver);
+        let may_stream = self.is_linked && follows(own) && other.published.is_source_for(own.published.epoch);
+        match step {
+            Step::Decide | Step::Request(_) => self.decide(side, step),
+            Step::Publish => {
+                own.published = Record {
+                    has_services: own.has_services,
+                    ..own.role.clone()
+                }
+            }
+            Step::PollPeer => own.peer = self.is_linked.then(|| other.published.clone()),
+            Step::PollLeaders => {
+                let is_streaming = self.is_linked && (follows(own) || follows(other));
+                let leader = |it: &Database| Leader {
+                    is_in_recovery: !it.is_primary,
+                    position: it.log.len() as i64,
+                    handover: it.log.iter().rev().find_map(|entry| match entry {
+                        Entry::Mark(id) => Some(id.clone()),
+                        _ => None,
+                    }),
+                    lag_bytes: is_streaming.then_some(0),
+                    last_commit: None,
+                };
+                let leaders = SHARDS.iter().zip(&own.databases);
+                own.leaders = leaders.map(|(name, it)| (name.to_string(), Some(leader(it)))).collect();
+            }
+            Step::ScaleServices => own.has_services = own.role.phase == Active,
+            Step::Configure(shard) => {
+                let database = &mut own.databases[shard];
+                let is_primary = matches!(own.role.phase, Active | Stopping | Promoting);
+                if std::mem::replace(&mut database.is_primary, is_primary) != is_primary {
+                    database.log.push(Entry::Checkpoint(self.clock));
+                }
+                if let (Stopping, false, Some(handover)) = (own.role.phase, own.has_services, &own.role.handover) {
+                    database.log.push(Entry::Mark(handover.id.clone()));
+                }
+            }
+            Step::Replicate(shard) if may_stream && !own.databases[shard].is_primary => {
+                let (copy, source) = (&mut own.databases[shard].log, &other.databases[shard]);
+                let common = copy.iter().zip(&source.log).take_while(|(a, b)| a == b).count();
+                // Patroni rewinds a standby only to a primary.
+                if source.is_primary {
+                    copy.truncate(common);
+                }
+                if copy.len() == common {
+                    copy.extend(source.log.get(common).cloned());
+                }
+            }
+            Step::Sell(shard) if own.has_services && own.databases[shard].is_primary => {
+                own.databases[shard].log.push(Entry::Order(self.clock));
+                self.acknowledged.push((shard, Entry::Order(self.clock)));
+            }
+            Step::LoseMark(shard) if matches!(own.role.phase, Stopping | Demoting) => {
+                let database = &mut own.databases[shard];
+                if database.is_primary && matches!(database.log.last(), Some(Entry::Mark(_))) {
+                    database.log.pop();
+                    database.log.push(Entry::Checkpoint(self.clock));
+                }
+            }
+            Step::ToggleLink => self.is_linked = !self.is_linked,
+            Step::Replicate(_) | Step::Sell(_) | Step::LoseMark(_) => {}
+        }
+    }
+
+    fn decide(&mut self, side: usize, step: Step) {
+        let own = &mut self.regions[side];
+        let unreachable = Problem {
+            reason: "PeerUnreachable",
+            message: "the link is cut".into(),
+        };
+        let facts = Facts {
+            regions: Regions {
+                own: own.role.clone(),
+                peer: own.peer.clone().ok_or(unreachable),
+                leaders: own.leaders.clone(),
+                secret: String::new(),
+            },
+            running: own.has_services.then(|| "a service".into()),
+            unprepared: None,
+            now: jiff::Timestamp::from_second(self.clock.into()).unwrap(),
+        };
+        let mut role = facts.next();
+        if let Step::Request(action) = step
+            && (role.phase, role.epoch) == (own.role.phase, own.role.epoch)
+            && let Ok(requested) = facts.on_request(action, &self.clock.to_string())
+        {
+            self.was_forced |= action == Action::Failover;
+            role = requested;
+        }
+        self.handovers += u32::from((own.role.phase, role.phase) == (HandedOver, Standby));
+        (own.role.phase, own.role.epoch, own.role.handover) = (role.phase, role.epoch, role.handover);
+    }
+
+    fn check(&self) -> Result<(), TestCaseError> {
+        if self.was_forced {
+            return Ok(());
+        }
+        let [east, west] = &self.regions;
+        prop_assert!(
+            !(east.has_services && west.has_services),
+            "both regions serve customers"
+        );
+        prop_assert!(
+            !self.phases().contains(&Fenced),
+            "a region was fenced without a failover"
+        );
+        for region in self.regions.iter().filter(|it| it.has_services) {
+            let has = |(shard, order): &(usize, Entry)| region.databases[*shard].log.contains(order);
+            prop_assert!(self.acknowledged.iter().all(has), "an acknowledged order is lost");
+        }
+        Ok(())
+    }
+
+    fn phases(&self) -> [RegionPhase; 2] {
+        [0, 1].map(|side| self.regions[side].role.phase)
+    }
+
+    fn settle(&mut self) -> Result<(), TestCaseError> {
+        self.is_linked = true;
+        let longest = self.regions.iter().flat_map(|it| &it.databases).map(|it| it.log.len());
+        for _ in 0..20 + longest.max().unwrap() {
+            for (side, step) in [0, 1].into_iter().flat_map(|side| ROUND.map(|step| (side, step))) {
+                self.step(side, step);
+                self.check()?;
+            }
+        }
+        Ok(())
+    }
+}
+
+fn steps(actions: &'static [Action]) -> impl Strategy<Value = Vec<(usize, Step)>> {
+    let step = prop_oneof![
+        90 => prop::sample::select(&ROUND[..]),
+        8 => (0..2_usize).prop_map(Step::Sell),
+        2 => (0..2_usize).prop_map(Step::LoseMark),
+        1 => Just(Step::ToggleLink),
+        3 => prop::sample::select(actions).prop_map(Step::Request),
+    ];
+    prop::collection::vec((0..2_usize, step), 0..1200)
+}
+
+fn run(actions: &'static [Action], at_the_end: impl Fn(&mut World) -> Result<(), TestCaseError>) {
+    let mut runner = TestRunner::new(ProptestConfig {
+        failure_persistence: None,
+        ..ProptestConfig::with_cases(400)
+    });
+    let scenario = |steps: Vec<(usize, Step)>| {
+        let mut world = World::new();
+        for (side, step) in steps {
+            world.step(side, step);
+            world.check()?;
+        }
+        world.settle()?;
+        at_the_end(&mut world)
+    };
+    runner.run(&steps(actions), scenario).unwrap();
+}
+
+#[test]
+fn evacuations_lose_no_order_and_never_have_two_writers() {
+    let handovers = Cell::new(0);
+    run(&[Action::Evacuate, Action::Evacuate, Action::Cancel], |world| {
+        handovers.set(handovers.get() + world.handovers);
+        let phases = world.phases();
+        prop_assert!([[Active, Standby], [Standby, Active]].contains(&phases), "{phases:?}");
+        Ok(())
+    });
+    assert!(handovers.get() > 100, "only {} evacuations ended", handovers.get());
+}
+
+#[test]
+fn after_any_failovers_one_region_serves_and_the_other_is_its_standby_or_fenced() {
+    let fenced = Cell::new(0);
+    let has_one_writer =
+        |world: &World| matches!(world.phases(), [Active, Standby | Fenced] | [Standby | Fenced, Active]);
+    run(&Action::ALL, |world| {
+        fenced.set(fenced.get() + u32::from(world.phases().contains(&Fenced)));
+        // A person decides between equal claims, and between two fenced regions.
+        if !has_one_writer(world) {
+            let side = usize::from(world.phases()[0] == Standby);
+            world.step(side, Step::Request(Action::Failover));
+            world.settle()?;
+        }
+        let (phases, [east, west]) = (world.phases(), &world.regions);
+        prop_assert!(
+            has_one_writer(world) && east.has_services != west.has_services,
+            "{phases:?}"
+        );
+        if phases.contains(&Standby) {
+            prop_assert_eq!(&east.databases[1].log, &west.databases[1].log);
+        }
+        Ok(())
+    });
+    assert!(fenced.get() > 50, "only {} regions were fenced", fenced.get());
+}

@@ -1,0 +1,152 @@
+//! Two regions of a shop. Two namespaces stand for the two clusters: each has its own ShopDeployment, certificate authority
+//! and datastores, and they communicate only through their links.
+
+use crate::status::{condition, summary};
+use crate::{Shop, TIMEOUT, eventually};
+use anyhow::{Context, ensure};
+use k8s_openapi::api::core::v1::{PersistentVolumeClaim, Secret};
+use kube::api::{DeleteParams, ListParams, ObjectMeta, PostParams};
+use rcgen::{BasicConstraints, CertificateParams, CertifiedIssuer, IsCa, KeyPair};
+use serde_json::{Value, json};
+use shop_api::condition::{RECONCILING, REGION_REPLICATING};
+use shop_api::region::{REGION_ANNOTATION, RegionPhase};
+use shop_contract::port::LINK_PEER;
+
+const LINK_SECRET: &str = "region-link";
+
+pub struct Regions {
+    pub east: Shop,
+    pub west: Shop,
+}
+
+fn address(shop: &Shop) -> String {
+    format!("{}-region-link-peer.{}.svc", shop.name, shop.namespace())
+}
+
+async fn create_secret(shop: &Shop, secret: Secret) {
+    let secrets = shop.cluster.api::<Secret>(shop.namespace());
+    let created = secrets.create(&PostParams::default(), &secret).await;
+    created.expect("the Secret is created");
+}
+
+async fn create(shop: &Shop, region: &str, spec: Value) {
+    let mut manifest = crate::spec::document(&shop.name, spec);
+    manifest.metadata.annotations = Some([(REGION_ANNOTATION.into(), region.into())].into());
+    let shops = shop.cluster.raw_shops(shop.namespace());
+    let created = shops.create(&PostParams::default(), &manifest).await;
+    created.expect("the shop is admitted");
+}
+
+/// Deletes a region's ShopDeployment and volumes, and creates it again.
+pub async fn rebuild(shop: &Shop, region: &str) {
+    let spec = shop.raw_spec().await;
+    shop.delete().await.expect("the shop is deleted");
+    let claims = shop.cluster.api::<PersistentVolumeClaim>(shop.namespace());
+    eventually(TIMEOUT, "the region's pods and volumes are gone", || async {
+        ensure!(shop.pods("").await?.is_empty(), "pods are left");
+        let all = ListParams::default();
+        claims.delete_collection(&DeleteParams::default(), &all).await?;
+        ensure!(claims.list(&all).await?.items.is_empty(), "claims are left");
+        Ok(())
+    })
+    .await;
+    create(shop, region, spec).await;
+}
+
+impl Regions {
+    /// Gives a running shop a standby region in a new namespace, by the steps of docs/regions.md.
+    pub async fn add_standby(east: Shop, namespace: &str) -> Self {
+        east.cluster.create_namespace(namespace).await;
+        let west = Shop::tiny(&east.cluster, namespace, json!({}));
+        let regions = Self { east, west };
+        regions.issue_certificates().await;
+        regions.copy_secret("secrets").await;
+        regions.copy_secret("secrets-in-use").await;
+        regions.east.annotate(REGION_ANNOTATION, "east").await;
+        regions.east.edit(regions.section(LINK_PEER)).await;
+        create(&regions.west, "west", regions.east.raw_spec().await).await;
+        regions
+    }
+
+    fn section(&self, port: u16) -> Value {
+        let region = |name, shop| json!({"name": name, "address": address(shop), "port": port});
+        json!({"multiRegion": {
+            "regions": [region("east", &self.east), region("west", &self.west)],
+            "preferredRegion": "east",
+            "replication": "Asynchronous",
+            "link": {"secretRef": {"name": LINK_SECRET}, "serviceType": "ClusterIP"},
+        }})
+    }
+
+    async fn issue_certificates(&self) {
+        let key = || KeyPair::generate().expect("a key");
+        let mut parameters = CertificateParams::default();
+        parameters.is_ca = IsCa::Ca(BasicConstraints::Unconstrained);
+        let authority = CertifiedIssuer::self_signed(parameters, key()).expect("an authority");
+        for shop in [&self.east, &self.west] {
+            let (key, parameters) = (key(), CertificateParams::new([address(shop)]).expect("a name"));
+            let certificate = parameters.signed_by(&key, &authority).expect("a certificate");
+            let files =
+                json!({"ca.crt": authority.pem(), "tls.crt": certificate.pem(), "tls.key": key.serialize_pem()});
+            let secret = json!({"metadata": {"name": LINK_SECRET}, "stringData": files});
+            create_secret(shop, serde_json::from_value(secret).expect("a Secret")).await;
+        }
+    }
+
+    async fn copy_secret(&self, suffix: &str) {
+        let secrets = self.east.cluster.api::<Secret>(self.east.namespace());
+        let secret = secrets.get(&format!("{}-{suffix}", self.east.name)).await;
+        let secret = secret.expect("the first region has the Secret");
+        let metadata = ObjectMeta {
+            name: secret.metadata.name,
+            labels: secret.metadata.labels,
+            ..ObjectMeta::default()
+        };
+        create_secret(&self.west, Secret { metadata, ..secret }).await;
+    }
+
+    /// Points both links at a port on which nobody listens, and waits until nothing is streamed.
+    pub async fn cut_link(&self) {
+        for shop in [&self.east, &self.west] {
+            shop.edit(self.section(LINK_PEER + 100)).await;
+        }
+        for shop in [&self.east, &self.west] {
+            eventually(TIMEOUT, "the link is cut", || async {
+                let region = shop.get().await?.status.and_then(|it| it.region).context("no region")?;
+                let streams = region.databases.iter().any(|it| it.streaming);
+                ensure!(region.peer.is_none() && !streams, "{region:?}");
+                Ok(())
+            })
+            .await;
+        }
+    }
+
+    pub async fn repair_link(&self) {
+        for shop in [&self.east, &self.west] {
+            shop.edit(self.section(LINK_PEER)).await;
+        }
+    }
+
+    /// Waits until both regions replicate and have nothing left to do.
+    pub async fn settle(&self) {
+        for shop in [&self.east, &self.west] {
+            eventually(TIMEOUT, format!("{} replicates", shop.namespace()), || async {
+                let found = shop.get().await?;
+                let status = |kind| condition(&found, kind).map(|it| it.status.as_str());
+                let is_settled = [status(REGION_REPLICATING), status(RECONCILING)] == [Some("True"), Some("False")];
+                ensure!(is_settled, "{}", summary(&found));
+                Ok(())
+            })
+            .await;
+        }
+    }
+}
+
+pub async fn until_phase(shop: &Shop, phase: RegionPhase) {
+    eventually(TIMEOUT, format!("{} is {phase:?}", shop.namespace()), || async {
+        let region = shop.get().await?.status.and_then(|it| it.region);
+        ensure!(region.as_ref().is_some_and(|it| it.phase == phase), "{region:?}");
+        Ok(())
+    })
+    .await;
+}

@@ -1,0 +1,155 @@
+//! A running shop gains a standby region, is evacuated to it and back under load, fails over, and drops the region.
+#![allow(clippy::unwrap_used)] // Test code may stop at the first surprise.
+
+use anyhow::ensure;
+use kube::ResourceExt;
+use serde_json::json;
+use shop_api::condition::{READY, REGION_INACTIVE, STALLED, VALID};
+use shop_api::region::RegionPhase;
+use shop_client::payment_token::PAYS;
+use shop_e2e::catalogue::PRODUCT;
+use shop_e2e::customers::BackgroundOrders;
+use shop_e2e::fixture::alone;
+use shop_e2e::regions::{Regions, rebuild, until_phase};
+use shop_e2e::{Customer, SOON, Shop, TIMEOUT, eventually, ledger};
+use std::time::Instant;
+use uuid::Uuid;
+
+const WEST: &str = "e2e-region-west";
+const SERVICES: &str = "app.kubernetes.io/component=service";
+
+async fn database_pods(shop: &Shop) -> Vec<Option<String>> {
+    let pods = shop.pods("app.kubernetes.io/component=postgres").await.unwrap();
+    pods.iter().map(ResourceExt::uid).collect()
+}
+
+/// The customer keeps the access token that the first region has issued.
+async fn buy_in(shop: &Shop, customer: &Customer) -> Uuid {
+    let buy = || async { anyhow::Ok(customer.at(&shop.gateway().await?).buy().await?.id) };
+    eventually(TIMEOUT, format!("the customer buys in {}", shop.namespace()), buy).await
+}
+
+async fn audit(shop: &Shop, orders: &[Uuid]) {
+    let audit = || ledger::is_balanced(shop, PRODUCT, 100_000, orders);
+    eventually(TIMEOUT, "orders, stock and payments are consistent", audit).await;
+}
+
+/// Runs a command that moves the shop while the customer is ordering, and returns the acknowledged orders.
+async fn evacuate(from: &Shop, to: &Shop, command: &str, customer: &Customer) -> Vec<Uuid> {
+    let first = buy_in(from, customer).await;
+    let load = BackgroundOrders::start(&[customer.at(&from.gateway().await.unwrap())], PRODUCT, |_| PAYS);
+    let begun = Instant::now();
+    from.plugin(&["region", command, "--yes", "--timeout=5m"])
+        .await
+        .unwrap();
+    let (handed_over, mut orders) = (begun.elapsed(), load.stop().await);
+    assert!(!orders.is_empty(), "no order was placed during the evacuation");
+    assert_eq!(from.pod_names(SERVICES).await, Vec::<String>::new());
+    orders.extend([first, buy_in(to, customer).await]);
+    let (count, reopened) = (orders.len(), begun.elapsed());
+    eprintln!("{command}: {count} orders, handed over after {handed_over:.0?}, next order after {reopened:.0?}");
+    orders
+}
+
+async fn has_order(shop: &Shop, order: Uuid) -> bool {
+    let query = format!("select count(*) from orders where id = '{order}'");
+    shop.plugin(&["psql", "orders-0", "--", "-qAtc", &query]).await.unwrap() == "1"
+}
+
+/// The members of both regions have the same names.
+async fn assert_only_the_local_standby_is_synchronous(shop: &Shop) {
+    let query = "select string_agg(left(application_name, 6) || ' ' || sync_state, ', ' order by application_name) \
+                 from pg_stat_replication";
+    eventually(SOON, "the local standby is the synchronous one", || async {
+        let standbys = shop.sql("orders-0", query).await;
+        ensure!(standbys == "region async, tiny-o sync", "{standbys}");
+        Ok(())
+    })
+    .await;
+}
+
+/// The link is cut, so the first region keeps selling and does not notice that it has been replaced.
+async fn fail_over(regions: &Regions, customer: &Customer, orders: &mut Vec<Uuid>) {
+    let Regions { east, west } = regions;
+    regions.cut_link().await;
+    let unreplicated = buy_in(east, customer).await;
+    let refusal = east.plugin(&["region", "evacuate", "--yes"]).await.unwrap_err();
+    assert!(
+        refusal.to_string().contains("region west cannot be reached"),
+        "{refusal}"
+    );
+    let refusal = west.plugin(&["region", "failover", "--yes"]).await.unwrap_err();
+    assert!(
+        refusal
+            .to_string()
+            .contains("the newest commit in region west is from 20"),
+        "{refusal}"
+    );
+    let failover = ["region", "failover", "--accept-data-loss", "--yes", "--timeout=5m"];
+    west.plugin(&failover).await.unwrap();
+    orders.push(buy_in(west, customer).await);
+
+    regions.repair_link().await;
+    east.until_condition(STALLED, "True", &["RegionFenced"]).await;
+    eventually(TIMEOUT, "the fenced region is read-only", || async {
+        let is_standby = east.plugin(&["psql", "orders-0", "--", "-qAtc", "select pg_is_in_recovery()"]);
+        ensure!(is_standby.await? == "t" && east.pod_names(SERVICES).await.is_empty());
+        Ok(())
+    })
+    .await;
+    assert!(has_order(east, unreplicated).await && !has_order(west, unreplicated).await);
+
+    rebuild(east, "east").await;
+    regions.settle().await;
+    assert!(!has_order(east, unreplicated).await && has_order(east, *orders.last().unwrap()).await);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs a cluster"]
+async fn a_shop_is_evacuated_to_its_standby_region_and_back_and_then_fails_over() {
+    let test = async |east: Shop| {
+        east.comes_up().await;
+        let storefront = east.storefront().await;
+        let customer = eventually(TIMEOUT, "a customer registers", || storefront.register()).await;
+        let (mut orders, pods) = (vec![buy_in(&east, &customer).await], database_pods(&east).await);
+
+        let regions = Regions::add_standby(east, WEST).await;
+        let Regions { east, west } = &regions;
+        regions.settle().await;
+        assert_eq!(database_pods(east).await, pods, "a database was restarted");
+        assert_only_the_local_standby_is_synchronous(east).await;
+        west.until_condition(READY, "False", &[REGION_INACTIVE]).await;
+        assert_eq!(west.pod_names(SERVICES).await, Vec::<String>::new());
+        eprintln!("{}", west.plugin(&["region", "status"]).await.unwrap());
+
+        for (from, to, command) in [(east, west, "evacuate"), (west, east, "failback")] {
+            orders.extend(evacuate(from, to, command, &customer).await);
+            audit(to, &orders).await;
+            regions.settle().await;
+            assert_only_the_local_standby_is_synchronous(to).await;
+        }
+
+        fail_over(&regions, &customer, &mut orders).await;
+        audit(west, &orders).await;
+
+        // The same edit reaches both clusters, as a revert in Git does.
+        for shop in [east, west] {
+            shop.edit(json!({"multiRegion": null})).await;
+        }
+        east.until_condition(VALID, "False", &["only in the active region"])
+            .await;
+        until_phase(east, RegionPhase::Standby).await;
+        west.settles().await;
+        eventually(SOON, "the slot of the dropped region is removed", || async {
+            let slots = west.sql("catalog-0", "select count(*) from pg_replication_slots").await;
+            ensure!(slots == "0", "{slots} slots");
+            Ok(())
+        })
+        .await;
+        assert_eq!(east.pod_names(SERVICES).await, Vec::<String>::new());
+        west.cluster.begin_to_delete_namespace(WEST).await;
+    };
+    let spec = json!({"services": null, "postgres": {"orders": {"replicas": 1}}});
+    // An evacuation is refused while a starved database does not answer in time.
+    alone().minutes(20).with_tiny_shop("region-east", spec, test).await;
+}
