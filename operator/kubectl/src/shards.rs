@@ -6,6 +6,7 @@ use crate::shop::Shop;
 use crate::terminal::Format;
 use anyhow::{Context as _, Result};
 use k8s_openapi::api::core::v1::ConfigMap;
+use shop_api::region::RegionPhase;
 use shop_contract::bucket::bucket_of;
 use shop_contract::database::ORDERS;
 use shop_contract::shard_map::{self, ShardMap};
@@ -62,6 +63,12 @@ pub async fn show(shop: &Shop, arguments: &Arguments) -> Result<String> {
     Ok(arguments.format.print(&shards, |screen| {
         let rows = Vec::from_iter(shards.iter().flat_map(rows));
         screen.table(["shard", "member", "role", "state", "node", "lag"], &rows);
+        // The leaders of a standby region have no commits that a synchronous standby would have to confirm.
+        let is_active = shop
+            .status
+            .region
+            .as_ref()
+            .is_none_or(|it| it.phase == RegionPhase::Active);
         for shard in &shards {
             if !shard.serves {
                 screen.entry(&shard.name, "is not serving traffic: see kubectl shop moves");
@@ -75,7 +82,7 @@ pub async fn show(shop: &Shop, arguments: &Arguments) -> Result<String> {
             let problem = match () {
                 () if has_none(Role::Primary) => "has no ready primary",
                 () if shard.paused => "cannot fail over: Patroni is paused",
-                () if shard.synchronous && has_none(Role::Synchronous) => {
+                () if shard.synchronous && is_active && has_none(Role::Synchronous) => {
                     "cannot fail over: it has no synchronous standby"
                 }
                 () => continue,

@@ -2,6 +2,8 @@
 
 use super::is_label;
 use crate::arbiter::{self, Operation, Stage};
+use crate::component::postgres::Shard;
+use crate::component::region_link;
 use crate::datastore::region::Settings;
 use crate::names;
 use crate::observed::Observed;
@@ -182,6 +184,19 @@ pub(in crate::assembly) fn check_edit(
     }
     if before.multi_region.is_some() {
         return;
+    }
+    // This region becomes active, so its databases must be known not to be the copy of another region.
+    let is_writable = |shard: &Shard<'_>| {
+        let view = shard.view(seen);
+        view.known()
+            .is_some_and(|it| it.primary().is_some() && !it.is_standby_cluster())
+    };
+    if let Some(shard) = region_link::shards(shop).iter().find(|it| !is_writable(it)) {
+        let rule = format!(
+            "can be added only while every database has a writable primary, and {} has none",
+            shard.words()
+        );
+        return problems.add(FIELD, "two regions", rule);
     }
     let mut running = object.status.as_ref().map(arbiter::in_status).unwrap_or_default();
     running.extend(shop.operations.iter().cloned());

@@ -132,6 +132,11 @@ fn with_primary(
 ) -> (State, String) {
     let degraded = |message: String| (State::Degraded, message);
     let namespace = &shard.shop.namespace;
+    if view.is_standby_cluster() && shard.shop.region.is_none() {
+        let message = "is read-only, because its volumes belong to a standby or fenced region: delete this ShopDeployment, \
+                       and either create it again with spec.multiRegion or delete its volumes";
+        return (State::Unavailable, message.into());
+    }
     if let Some(unfinished) = unfinished(shard, seen) {
         return unfinished;
     }

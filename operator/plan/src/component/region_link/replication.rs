@@ -99,10 +99,7 @@ impl Regions {
             return Err(problem("BothActive", message));
         }
         if let Some(fenced) = [own, peer].into_iter().find(|it| it.phase == Fenced) {
-            let message = format!(
-                "region {} is fenced: kubectl shop region status shows the choices there",
-                fenced.region
-            );
+            let message = format!("region {} is fenced, and must be rebuilt or made active", fenced.region);
             return Err(problem("Fenced", message));
         }
         self.compatible_peer()?;

@@ -17,6 +17,15 @@ use shop_api::{ShopDeployment, ShopDeploymentStatus};
 const TWO_REGIONS: &str = "multiRegion: {regions: [{name: east, address: east.example.com}, \
     {name: west, address: 192.0.2.1}], preferredRegion: east, replication: Asynchronous, link: {secretRef: {name: link}}}";
 
+fn accepted(spec: &str) -> crate::accepted::AcceptedSpec {
+    crate::accepted::AcceptedSpec {
+        shop: deployment("{}").uid().unwrap(),
+        spec: deployment(spec).spec,
+        release: None,
+        floors: Default::default(),
+    }
+}
+
 /// One region's ShopDeployment and what its operator sees.
 struct Site {
     object: ShopDeployment,
@@ -452,13 +461,7 @@ fn what_two_regions_cannot_do_is_refused() {
 
 #[test]
 fn a_region_is_not_added_during_a_rotation_and_no_database_is_added_afterwards() {
-    let mut site = Site::new("east", Some(Active), "");
-    let accepted = |spec| crate::accepted::AcceptedSpec {
-        shop: deployment("{}").uid().unwrap(),
-        spec: deployment(spec).spec,
-        release: None,
-        floors: Default::default(),
-    };
+    let mut site = Site::new("east", Some(Active), "").with_peer(Standby, |_| {});
     site.seen.accepted_spec = Seen::Known(accepted(TWO_REGIONS));
     let rotation = crate::arbiter::Operation::of_shop(crate::arbiter::Stage::PasswordRotation);
     assert!(site.valid().blocker_of(&rotation).is_some());
@@ -472,6 +475,23 @@ fn a_region_is_not_added_during_a_rotation_and_no_database_is_added_afterwards()
         ..Passwords::default()
     });
     assert!(site.refusal().contains("after the password rotation has ended"));
+}
+
+#[test]
+fn the_volumes_of_a_standby_do_not_become_active_through_a_shop_with_one_region() {
+    let mut site = Site::new("west", None, "");
+    let regions = site.object.spec.multi_region.take();
+    site.seen = settled(&site.valid(), site.seen);
+    site.seen.accepted_spec = Seen::Known(accepted("{}"));
+    match datastores(&mut site.seen).get_mut("demo-catalog-0") {
+        Some(Seen::Known(datastore::View::Postgres(view))) => view.members[0].role = "standby_leader".into(),
+        other => panic!("{other:?}"),
+    }
+    site.reconcile();
+    let ready = site.object.status.as_ref().unwrap().condition(READY).unwrap();
+    assert!(ready.message.contains("standby or fenced region"), "{ready:?}");
+    site.object.spec.multi_region = regions;
+    assert!(site.refusal().contains("catalog has none"));
 }
 
 #[test]

@@ -125,6 +125,11 @@ impl View {
         self.members.iter().find(runs)
     }
 
+    /// Whether the leader is the standby of another region, or is fenced.
+    pub fn is_standby_cluster(&self) -> bool {
+        self.members.iter().any(|member| member.role == "standby_leader")
+    }
+
     /// The best standby among those that may take over: a synchronous one loses nothing, and Patroni takes no other where
     /// there is one; then the one with the least lag.
     pub fn successor(&self, may: impl Fn(&Member) -> bool) -> Option<&Member> {
