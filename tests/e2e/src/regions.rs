@@ -13,6 +13,7 @@ use shop_api::region::{REGION_ANNOTATION, RegionPhase};
 use shop_contract::port::LINK_PEER;
 
 const LINK_SECRET: &str = "region-link";
+const LINK_PODS: &str = "app.kubernetes.io/component=region-link";
 
 pub struct Regions {
     pub east: Shop,
@@ -107,8 +108,21 @@ impl Regions {
 
     /// Points both links at a port on which nobody listens, and waits until nothing is streamed.
     pub async fn cut_link(&self) {
+        let mut connected = Vec::new();
         for shop in [&self.east, &self.west] {
+            let pods = shop.pod_names(LINK_PODS).await;
+            assert!(!pods.is_empty(), "{} has no link", shop.namespace());
+            connected.push((shop, pods));
             shop.edit(self.section(LINK_PEER + 100)).await;
+        }
+        // During the rolling update, the status alternates between the answers of the old and the new pods.
+        for (shop, old) in connected {
+            eventually(TIMEOUT, "the link's pods are replaced", || async {
+                let pods = shop.pod_names(LINK_PODS).await;
+                ensure!(!pods.iter().any(|it| old.contains(it)), "{pods:?}");
+                Ok(())
+            })
+            .await;
         }
         for shop in [&self.east, &self.west] {
             eventually(TIMEOUT, "the link is cut", || async {
