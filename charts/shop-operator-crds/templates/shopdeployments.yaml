@@ -1649,6 +1649,15 @@ spec:
                   Apply the same manifest to the clusters of both regions. By default, the shop runs in one region. Adding it to a
                   running shop restarts no pods. It can be removed only in the active region.
                 properties:
+                  failoverAfter:
+                    description: |-
+                      How long the active region must be silent before the standby region takes over, from `10s` to `1h`. Defaults to
+                      `15s`. It is used only with `Synchronous` replication.
+                    maxLength: 12
+                    minLength: 2
+                    pattern: >-
+                      ^([0-9]{1,2}h)?([0-9]{1,4}m)?([0-9]{1,5}\.[0-9]{1,3}s|([0-9]{1,5}s)?([0-9]{1,5}ms)?)$
+                    type: string
                   link:
                     description: The pods and the Service that connect this region to the other.
                     properties:
@@ -1787,10 +1796,35 @@ spec:
                   replication:
                     description: |-
                       How the databases replicate to the standby region. With `Asynchronous`, commits do not wait for the other
-                      region, a failover loses the commits that have not arrived there, and only a person can start a failover.
+                      region, a failover loses the commits that have not arrived there, and only a person can start a failover. With
+                      `Synchronous`, the services acknowledge a write only after the standby region has it, and that region takes over
+                      automatically. `Synchronous` requires a `witness`. Changing the mode triggers a rolling update of the services.
                     enum:
                     - Asynchronous
+                    - Synchronous
                     type: string
+                  witness:
+                    description: |-
+                      A Kubernetes API server at a third site, which decides between the regions when they cannot reach each other. It
+                      is used only with `Synchronous` replication.
+                    properties:
+                      kubeconfigSecretRef:
+                        description: |-
+                          A Secret with a kubeconfig in the key `kubeconfig`. Its current context names the API server and the namespace
+                          of the ConfigMap `SHOP-witness`, which its user must be allowed to get, create and update. Both regions must name
+                          the same server and namespace. A changed Secret is used without a restart.
+                        properties:
+                          name:
+                            maxLength: 253
+                            minLength: 1
+                            pattern: ^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$
+                            type: string
+                        required:
+                        - name
+                        type: object
+                    required:
+                    - kubeconfigSecretRef
+                    type: object
                 required:
                 - link
                 - preferredRegion
@@ -8614,6 +8648,8 @@ spec:
                   databases:
                     items:
                       properties:
+                        inSync:
+                          type: boolean
                         lag:
                           type: string
                         lastCommit:

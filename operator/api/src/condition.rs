@@ -18,6 +18,9 @@ pub const RECOVERABLE: &str = "Recoverable";
 /// Every database streams its changes from the active region to the standby region, and the regions agree on their
 /// roles, so the shop can be evacuated. The condition is absent unless `spec.multiRegion` is set.
 pub const REGION_REPLICATING: &str = "RegionReplicating";
+/// Either region can be lost now without the loss of an acknowledged write, and without manual action. The
+/// condition is absent unless `spec.multiRegion` is set.
+pub const REGION_REDUNDANT: &str = "RegionRedundant";
 /// All databases have been restored to the point in `spec.backup.restoreTo` or `spec.restoreFrom`. The condition is
 /// absent unless one of these fields is set.
 pub const RESTORED: &str = "Restored";

@@ -3,6 +3,7 @@
 use crate::component::gateway::{GatewaySecretRef, GatewayServiceType};
 use crate::component::pods::ServiceMetadata;
 use crate::component::resources::Resources;
+use crate::policy::DURATION;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::fmt;
@@ -27,8 +28,19 @@ pub struct MultiRegion {
     #[schemars(length(max = 20), regex(pattern = NAME))]
     pub preferred_region: String,
     /// How the databases replicate to the standby region. With `Asynchronous`, commits do not wait for the other
-    /// region, a failover loses the commits that have not arrived there, and only a person can start a failover.
+    /// region, a failover loses the commits that have not arrived there, and only a person can start a failover. With
+    /// `Synchronous`, the services acknowledge a write only after the standby region has it, and that region takes over
+    /// automatically. `Synchronous` requires a `witness`. Changing the mode triggers a rolling update of the services.
     pub replication: Replication,
+    /// A Kubernetes API server at a third site, which decides between the regions when they cannot reach each other. It
+    /// is used only with `Synchronous` replication.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub witness: Option<Witness>,
+    /// How long the active region must be silent before the standby region takes over, from `10s` to `1h`. Defaults to
+    /// `15s`. It is used only with `Synchronous` replication.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(length(min = 2, max = 12), regex(pattern = DURATION))]
+    pub failover_after: Option<String>,
     /// The pods and the Service that connect this region to the other.
     pub link: Link,
 }
@@ -52,6 +64,17 @@ pub struct Region {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub enum Replication {
     Asynchronous,
+    Synchronous,
+}
+
+/// The witness of a shop with synchronous replication.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct Witness {
+    /// A Secret with a kubeconfig in the key `kubeconfig`. Its current context names the API server and the namespace
+    /// of the ConfigMap `SHOP-witness`, which its user must be allowed to get, create and update. Both regions must name
+    /// the same server and namespace. A changed Secret is used without a restart.
+    pub kubeconfig_secret_ref: GatewaySecretRef,
 }
 
 /// The link between the regions.
@@ -161,6 +184,10 @@ pub struct ReplicationStatus {
     pub name: String,
     /// True if the write-ahead log (WAL) is being streamed between the regions.
     pub streaming: bool,
+    /// True if the witness has recorded that the standby region has every acknowledged write of this shard. It is absent
+    /// with asynchronous replication, and while the witness cannot be reached.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub in_sync: Option<bool>,
     /// How much WAL the standby region lacks: `< 1 MiB`, `< 16 MiB` or `≥ 16 MiB`. It is absent unless the shard is
     /// streaming.
     #[serde(skip_serializing_if = "Option::is_none")]

@@ -6,6 +6,7 @@ use futures::future::join_all;
 use shop_contract::port::LINK_CONTROL;
 use shop_kit_tls::Tls;
 use shop_plan::datastore::region::{Leader, Record, Target, View};
+use shop_plan::datastore::witness::Reading;
 use std::io;
 use std::sync::Arc;
 use std::time::Duration;
@@ -18,6 +19,8 @@ use tokio_rustls::TlsConnector;
 const LINK_DEADLINE: Duration = Duration::from_secs(7);
 const LEADER_DEADLINE: Duration = Duration::from_secs(7);
 
+type Answer = (Result<Record, String>, Option<Reading>);
+
 pub(crate) async fn read_view(target: &Target, secrets: &Secrets<'_>) -> View {
     let leaders = target.leaders.iter().map(|(label, host)| async move {
         let leader = timeout(LEADER_DEADLINE, ask_leader(host, target, secrets)).await;
@@ -27,11 +30,13 @@ pub(crate) async fn read_view(target: &Target, secrets: &Secrets<'_>) -> View {
         let tls = secrets.tls.as_ref().ok_or("the operator has no certificate yet")?;
         let answer = timeout(LINK_DEADLINE, ask_link(&target.link, tls)).await;
         let answer = answer.unwrap_or_else(|elapsed| Err(elapsed.into()));
-        answer.map_err(|error| format!("the operator gets no answer from the link in its own region: {error}"))?
+        answer.map_err(|error| format!("the operator gets no answer from the link in its own region: {error}"))
     };
-    let (peer, leaders) = tokio::join!(peer, join_all(leaders));
+    let (answer, leaders): (Result<Answer, String>, _) = tokio::join!(peer, join_all(leaders));
+    let (peer, witness) = answer.unwrap_or_else(|why| (Err(why), None));
     View {
         peer,
+        witness,
         leaders: leaders.into_iter().flatten().collect(),
     }
 }
@@ -41,12 +46,14 @@ async fn ask_leader(host: &str, target: &Target, secrets: &Secrets<'_>) -> Resul
     Ok(read_leader(&login).await?)
 }
 
-/// The link answers every connection with one JSON document.
-async fn ask_link(host: &str, tls: &Tls) -> io::Result<Result<Record, String>> {
+/// The link answers every connection with a line of JSON, and with a second line if it has a witness.
+async fn ask_link(host: &str, tls: &Tls) -> io::Result<Answer> {
     let stream = TcpStream::connect((host, LINK_CONTROL)).await?;
     let name = host.to_owned().try_into().map_err(io::Error::other)?;
     let connector = TlsConnector::from(Arc::new(tls.client_config()));
     let (stream, mut answer) = (connector.connect(name, stream).await?, Vec::new());
     stream.take(limit::REPORT as u64).read_to_end(&mut answer).await?;
-    Ok(serde_json::from_slice(&answer)?)
+    let mut lines = answer.splitn(2, |byte| *byte == b'\n');
+    let peer = serde_json::from_slice(lines.next().unwrap_or_default())?;
+    Ok((peer, lines.next().map(serde_json::from_slice).transpose()?))
 }

@@ -9,7 +9,7 @@ use anyhow::{Result, ensure};
 use jiff::{SignedDuration, Timestamp};
 use kube::ResourceExt;
 use serde_json::json;
-use shop_api::condition::{Condition, READY, REGION_REPLICATING};
+use shop_api::condition::{READY, REGION_REDUNDANT, REGION_REPLICATING};
 use shop_api::region::{Action, REQUEST_ANNOTATION, RegionPhase, RegionStatus, Request};
 
 #[derive(clap::Subcommand)]
@@ -173,12 +173,12 @@ fn pending(shop: &Shop, action: Action, request: &str) -> Result<Option<String>>
 fn show(shop: &Shop, region: &RegionStatus, format: Format) -> Answer {
     let replicating = shop.status.condition(REGION_REPLICATING);
     Answer {
-        text: format.print(region, |screen| print(region, replicating, screen)),
+        text: format.print(region, |screen| print(shop, region, screen)),
         is_yes: replicating.is_some_and(|it| it.status == "True"),
     }
 }
 
-fn print(region: &RegionStatus, replicating: Option<&Condition>, screen: &mut Screen) {
+fn print(shop: &Shop, region: &RegionStatus, screen: &mut Screen) {
     let RegionStatus { name, phase, epoch, .. } = region;
     screen.entry(
         "this region:",
@@ -187,25 +187,28 @@ fn print(region: &RegionStatus, replicating: Option<&Condition>, screen: &mut Sc
     let peer = region.peer.as_ref();
     let peer = peer.map(|it| format!("{} is {:?} at epoch {}", it.name, it.phase, it.epoch));
     screen.entry("other:", peer.as_deref().unwrap_or("unknown"));
-    if let Some(it) = replicating {
-        let colour = (it.status != "True").then_some(console::Color::Yellow);
-        screen.coloured(colour, "replication:", &it.message);
+    for (label, kind) in [("replication:", REGION_REPLICATING), ("failover:", REGION_REDUNDANT)] {
+        if let Some(it) = shop.status.condition(kind) {
+            let colour = (it.status != "True" && it.reason != "Asynchronous").then_some(console::Color::Yellow);
+            screen.coloured(colour, label, &it.message);
+        }
     }
     if let Some(why) = &region.refusal {
         screen.entry("last request:", why);
     }
     let or_dash = |text: &Option<String>| text.clone().unwrap_or_else(|| "-".into());
     let rows = Vec::from_iter(region.databases.iter().map(|it| {
-        let streaming = if it.streaming { "yes" } else { "no" };
+        let in_words = |is_true| String::from(if is_true { "yes" } else { "no" });
         [
             it.name.clone(),
-            streaming.into(),
+            in_words(it.streaming),
             or_dash(&it.lag),
             or_dash(&it.last_commit),
+            or_dash(&it.in_sync.map(in_words)),
         ]
     }));
     screen.text.push('\n');
-    screen.table(["database", "streaming", "lag", "last commit"], &rows);
+    screen.table(["database", "streaming", "lag", "last commit", "in sync"], &rows);
 }
 
 #[cfg(test)]

@@ -7,28 +7,34 @@
 //!
 //! See docs/decisions/standby-region.md.
 
+mod guard;
 mod peer;
 mod postgres;
 #[cfg(test)]
 mod tests;
 mod transport;
+mod watch;
 
 use anyhow::{Context, Result, ensure};
 use futures::future::BoxFuture;
+pub use guard::{Guard, Stored, Witness};
 use peer::{Hello, Wanted};
 use shop_kit_tls::Tls;
-use shop_plan::datastore::region::{APPLICATION_PREFIX, Config, Record};
+use shop_plan::datastore::region::{Config, Record};
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::io::{AsyncWriteExt, copy_bidirectional_with_sizes};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::time::timeout;
 use transport::{Accepted, Connected};
+use watch::Watch;
 
 /// The time that a connection gets until it only carries data.
 const SETUP: Duration = Duration::from_secs(10);
 /// The time that the other region gets to send its record.
 const RECORD: Duration = Duration::from_secs(5);
+/// Shorter than any link waits for this region's record.
+const OWN_RECORD: Duration = Duration::from_secs(2);
 const BUFFER_BYTES: usize = 64 << 10;
 
 /// Returns this region's current record.
@@ -51,35 +57,45 @@ pub struct Listeners {
 }
 
 impl Link {
-    /// Serves until the future is dropped.
-    pub async fn serve(self, listeners: Listeners) {
-        let link = Arc::new(self);
-        tokio::join!(
+    /// Serves until `stop` is ready. A shop with synchronous replication has a guard.
+    pub async fn serve(self, listeners: Listeners, guard: Option<Guard>, stop: impl Future<Output = ()>) {
+        let (link, watch) = (Arc::new(self), guard.is_some().then(Arc::<Watch>::default));
+        let answer_operator = |it| link.clone().answer_operator(it, watch.clone());
+        let serving = futures::future::join3(
             transport::serve("peer", listeners.peer, |it| link.clone().answer_peer(it)),
-            transport::serve("replication", listeners.replication, |it| link
-                .clone()
-                .forward_member(it)),
-            transport::serve("control", listeners.control, |it| link.clone().answer_operator(it)),
+            transport::serve("replication", listeners.replication, |it| {
+                link.clone().forward_member(it)
+            }),
+            transport::serve("control", listeners.control, answer_operator),
         );
+        let watching = async {
+            match watch.as_ref().zip(guard) {
+                Some((watch, guard)) => watch.run(&link, guard, stop).await,
+                None => stop.await,
+            }
+        };
+        tokio::select! {
+            _ = serving => {}
+            () = watching => {}
+        }
     }
 
-    /// Sends the other region's record, or the reason why it cannot be read.
-    async fn answer_operator(self: Arc<Self>, stream: TcpStream) -> Result<()> {
+    /// Sends the other region's record, or the reason why it cannot be read. A second line has the witness's ruling.
+    async fn answer_operator(self: Arc<Self>, stream: TcpStream, watch: Option<Arc<Watch>>) -> Result<()> {
         let mut operator = timeout(SETUP, transport::accept(stream, &self.local)).await??;
-        let record = timeout(RECORD, self.ask_for_record()).await;
-        let record = record.unwrap_or_else(|_| {
-            let Config {
-                peer_host, peer_port, ..
-            } = &self.config;
-            anyhow::bail!("{peer_host}, port {peer_port}, has not answered within {RECORD:?}")
-        });
-        let answer = record.map_err(|error| format!("{error:#}"));
-        operator.write_all(&serde_json::to_vec(&answer)?).await?;
+        let answer = match watch {
+            Some(watch) => watch.report()?,
+            None => serde_json::to_string(&self.ask_for_record(RECORD).await.map_err(|error| format!("{error:#}")))?,
+        };
+        operator.write_all(answer.as_bytes()).await?;
         Ok(operator.shutdown().await?)
     }
 
-    async fn ask_for_record(&self) -> Result<Record> {
-        let (_, record) = peer::call(&self.config, Wanted::Record).await?;
+    async fn ask_for_record(&self, limit: Duration) -> Result<Record> {
+        let (host, port) = (&self.config.peer_host, self.config.peer_port);
+        let answer = timeout(limit, peer::call(&self.config, Wanted::Record)).await.ok();
+        let (_, record) =
+            answer.with_context(|| format!("{host}, port {port}, has not answered within {limit:?}"))??;
         let record = record.context("the other region has sent no record")?;
         ensure!(
             record.region == self.config.peer_region,
@@ -129,7 +145,7 @@ impl Link {
     async fn set_up_peer(&self, stream: TcpStream) -> Result<Option<(Accepted, Connected)>> {
         let (mut peer, Hello { wanted, .. }) = peer::accept(stream, &self.config).await?;
         let Wanted::Shard { label, epoch } = wanted else {
-            let record = (self.record)().await.context("it cannot read its record");
+            let record = self.own_record().await;
             peer::answer(&mut peer, record.map(Some)).await?;
             peer.shutdown().await?;
             return Ok(None);
@@ -139,14 +155,23 @@ impl Link {
             Err(error) => return peer::answer(&mut peer, Err(error)).await.map(|()| None),
         };
         peer::answer(&mut peer, Ok(None)).await?;
-        let name = format!("{APPLICATION_PREFIX}{}", self.config.peer_region);
-        let startup = postgres::Startup::read(&mut peer).await?.for_replication(&name)?;
+        let startup = postgres::Startup::read(&mut peer)
+            .await?
+            .for_replication(&self.config.peer_region)?;
         startup.write(&mut leader).await?;
         Ok(Some((peer, leader)))
     }
 
+    /// An API server that hangs must not make this region look silent to the other.
+    async fn own_record(&self) -> Result<Record> {
+        let record = timeout(OWN_RECORD, (self.record)())
+            .await
+            .context("its API server does not answer");
+        record.flatten().context("it cannot read its record")
+    }
+
     async fn connect_to_leader(&self, label: &str, epoch: u32) -> Result<Connected> {
-        let record = (self.record)().await.context("it cannot read its record")?;
+        let record = self.own_record().await?;
         ensure!(
             record.is_source_for(epoch),
             "it is {:?} at epoch {}, and so is no source for a region at epoch {epoch}",

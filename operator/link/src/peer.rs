@@ -40,6 +40,18 @@ struct Answer {
     record: Option<Record>,
 }
 
+/// The other region's link has answered, but has not done what it was asked.
+#[derive(Debug)]
+pub struct Refusal(pub String);
+
+impl std::fmt::Display for Refusal {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.write_str(&self.0)
+    }
+}
+
+impl std::error::Error for Refusal {}
+
 fn tls(config: &Config) -> Tls {
     Tls::Folder(config.peer_tls.clone().into())
 }
@@ -56,7 +68,7 @@ pub async fn call(config: &Config, wanted: Wanted) -> Result<(Connected, Option<
         let mut stream = transport::connect(transport::dial(host, port).await?, host, &tls(config)).await?;
         write(&mut stream, &hello).await?;
         match read(&mut stream).await? {
-            Answer { refusal: Some(why), .. } => Err(anyhow!("{why:.500}")),
+            Answer { refusal: Some(why), .. } => Err(anyhow!(Refusal(format!("{why:.500}")))),
             Answer { record, .. } => Ok((stream, record)),
         }
     };

@@ -5,6 +5,7 @@ use crate::transport::{self, Accepted, Connected};
 use anyhow::{Context, Result, bail, ensure};
 use shop_kit_tls::Tls;
 use shop_plan::component::postgres::{REPLICATION, REWIND};
+use shop_plan::datastore::region::APPLICATION_PREFIX;
 use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt};
 use tokio::net::TcpStream;
 
@@ -45,6 +46,15 @@ pub async fn refuse(client: &mut Accepted, message: &str) -> Result<()> {
     Ok(client.shutdown().await?)
 }
 
+/// The `application_name` under which a primary knows a member of the other region, such as `region west 1`. It has only
+/// the ordinal of the member's pod, because PostgreSQL keeps no more than 63 bytes.
+pub fn name_in_other_region(region: &str, member: &str) -> String {
+    match member.rsplit('-').next().and_then(|it| it.parse::<u16>().ok()) {
+        Some(ordinal) => format!("{APPLICATION_PREFIX}{region} {ordinal}"),
+        None => format!("{APPLICATION_PREFIX}{region}"),
+    }
+}
+
 #[derive(Debug, PartialEq, Eq)]
 pub struct Startup {
     pub version: u32,
@@ -72,15 +82,17 @@ impl Startup {
 
     /// Admits only Patroni's replication roles, and replaces the client's name. The members of both regions have the same
     /// names, so the primary would otherwise accept the remote member as its synchronous standby.
-    pub fn for_replication(mut self, application_name: &str) -> Result<Self> {
+    pub fn for_replication(mut self, region: &str) -> Result<Self> {
         let users = self.parameters.iter().filter(|(name, _)| name == "user");
         let users = Vec::from_iter(users.map(|(_, user)| user.as_str()));
         ensure!(
             matches!(users[..], [REPLICATION | REWIND]),
             "only the roles {REPLICATION} and {REWIND} may connect"
         );
-        self.parameters.retain(|(name, _)| name != APPLICATION_NAME);
-        self.parameters.push((APPLICATION_NAME.into(), application_name.into()));
+        let names = self.parameters.extract_if(.., |(name, _)| name == APPLICATION_NAME);
+        let (_, member) = names.last().unwrap_or_default();
+        self.parameters
+            .push((APPLICATION_NAME.into(), name_in_other_region(region, &member)));
         Ok(self)
     }
 

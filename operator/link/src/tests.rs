@@ -91,11 +91,12 @@ impl Region {
             record: Box::new(move || std::future::ready(Ok(source.lock().unwrap().clone())).boxed()),
         };
         let (replication, control) = (listen().await, listen().await);
-        tokio::spawn(link.serve(Listeners {
+        let listeners = Listeners {
             peer,
             replication: replication.0,
             control: control.0,
-        }));
+        };
+        tokio::spawn(link.serve(listeners, None, std::future::pending()));
         Self {
             folder,
             authority,
@@ -147,6 +148,7 @@ async fn regions(change: impl FnOnce(&mut Config)) -> (Region, Region, Authority
         peer_tls: String::new(),
         config_map: String::new(),
         shards: Default::default(),
+        witness: None,
     };
     let mut second = config("west", "east", east.1);
     change(&mut second);
@@ -167,7 +169,7 @@ async fn a_member_reaches_the_other_leader_under_a_name_that_no_standby_has() {
     let expected = startup(&[
         ("user", "replicator"),
         ("options", ""),
-        ("application_name", "region west"),
+        ("application_name", "region west 1"),
     ]);
     assert_eq!(Startup::read(&mut stream).await.unwrap(), expected);
     let (sent, mut received) = (Vec::from_iter((0..3_000_000).map(|it| (it % 251) as u8)), Vec::new());

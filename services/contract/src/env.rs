@@ -169,6 +169,8 @@ pub const TOKENS_SINCE: &str = "SHOP_TOKENS_SINCE";
 pub const SYNTHETIC_KEY: &str = "SHOP_SYNTHETIC_KEY";
 /// Connections one process may hold to each shard and to the catalogue.
 pub const POOL_SIZE: &str = "SHOP_POOL_SIZE";
+/// With `true`, nothing leaves a database before the standby region has it; default `false`.
+pub const REPLICATION_BARRIER: &str = "SHOP_REPLICATION_BARRIER";
 /// Log filter, as `tracing` reads it; default `info`. Set in the spec of a shop, not by the operator.
 pub const LOG: &str = "RUST_LOG";
 /// Base URL to which spans are sent by OTLP/HTTP; without it nothing is traced.

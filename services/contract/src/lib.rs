@@ -2,6 +2,7 @@
 //! port or a route cannot drift apart. Holds data and pure functions only; it opens no connection and reads no clock.
 
 pub mod api;
+pub mod barrier;
 pub mod bucket;
 pub mod card;
 pub mod charge;

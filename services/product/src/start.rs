@@ -148,7 +148,11 @@ pub fn migrate(storage: Storage, deadline: Instant) -> BoxFuture<'static, anyhow
 /// the primary does not answer.
 fn standby(settings: &DatabaseSettings, primary: &Pool) -> Option<Pool> {
     let (tier, at) = (format!("{}/replica", primary.tier()), settings.replica.as_ref()?);
-    Some(Pool::lazy(&tier, at, &settings.credentials, settings.timeouts))
+    let timeouts = shop_kit_postgres::Timeouts {
+        barrier: None,
+        ..settings.timeouts
+    };
+    Some(Pool::lazy(&tier, at, &settings.credentials, timeouts))
 }
 
 fn cache(redis: Option<RedisSettings>, registry: &Registry, stop: CancellationToken) -> anyhow::Result<Cache> {

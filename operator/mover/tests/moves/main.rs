@@ -28,6 +28,7 @@ const TIMEOUTS: Timeouts = Timeouts {
     acquire: PATIENCE,
     statement: PATIENCE,
     connections: 4,
+    barrier: None,
 };
 
 /// The products that belong in one of so many shards with equal ranges of buckets.

@@ -8,6 +8,7 @@ use crate::observed::Seen;
 use k8s_openapi::api::core::v1::ConfigMap;
 use serde::{Deserialize, Serialize};
 use shop_api::ShopDeploymentSpec;
+use shop_api::region::Replication;
 
 /// Its key in the ConfigMap.
 pub const FILE: &str = "spec.json";
@@ -18,7 +19,7 @@ pub const FLOORS: &str = "kept.json";
 /// That of the format of all records of the shop. A release writes it when an earlier one would misread them.
 const FORMAT: &str = "format";
 /// The newest format that this release understands. Records without the key have format 2.
-const KNOWN_FORMAT: u32 = 7;
+const KNOWN_FORMAT: u32 = 8;
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct AcceptedSpec {
@@ -38,10 +39,13 @@ pub fn text(spec: &ShopDeploymentSpec) -> String {
 /// An operator of format 2 would restart the databases with a user who does not own their files, or create empty
 /// datastores in place of the external ones. One of format 3 would start services that cannot find payments in the shards.
 /// One of format 4 would remove the servers of `inventory`, and one of format 5 those of `content` and `analytics`.
-/// One of format 6 would start the services in a region that is not active.
+/// One of format 6 would start the services in a region that is not active, and one of format 7 without the
+/// replication barrier.
 pub fn format(spec: &ShopDeploymentSpec) -> Option<(&'static str, String)> {
-    if spec.multi_region.is_some() {
-        return Some((FORMAT, "7".into()));
+    match spec.multi_region.as_ref().map(|it| it.replication) {
+        Some(Replication::Synchronous) => return Some((FORMAT, "8".into())),
+        Some(Replication::Asynchronous) => return Some((FORMAT, "7".into())),
+        None => {}
     }
     if spec.postgres.content.is_some() || spec.postgres.analytics.is_some() {
         return Some((FORMAT, "6".into()));
@@ -135,7 +139,8 @@ mod tests {
             (FORMAT, "5", None),
             (FORMAT, "6", None),
             (FORMAT, "7", None),
-            (FORMAT, "8", Some("format 8")),
+            (FORMAT, "8", None),
+            (FORMAT, "9", Some("format 9")),
             (FORMAT, "3-beta", Some("install 0.1.0+1a2b3c4d")),
             (FLOORS, r#"{"orders": {"standbys": 1, "later": true}}"#, None),
             (FLOORS, r#"{"orders": {"standbys": "#, Some("kept.json")),

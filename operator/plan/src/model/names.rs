@@ -35,6 +35,8 @@ pub const DO_NOT_DISRUPT_ANNOTATION: &str = "karpenter.sh/do-not-disrupt";
 pub const MEMBERS_PER_ZONE_ANNOTATION: &str = "shop-operator.io/members-per-zone";
 /// On a pod template: a digest of the workload identity annotations of its ServiceAccount.
 pub const IDENTITY_ANNOTATION: &str = "shop-operator.io/identity";
+/// Marks the pod of a service that was created for synchronous replication between regions.
+pub const BARRIER_ANNOTATION: &str = "shop-operator.io/replication-barrier";
 /// On the pods of a service: for each external datastore that it uses, a digest of the settings and the version of the
 /// Secret that have passed the preflight check.
 pub const EXTERNAL_ANNOTATION: &str = "shop-operator.io/external";

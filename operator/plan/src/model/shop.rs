@@ -283,6 +283,11 @@ impl ValidatedShop {
             .filter(|_| self.release.upgrade_blocker.is_some());
         pending.or(wanted.blocker(&self.operations)).cloned()
     }
+    /// Whether the services wait for the standby region.
+    pub fn has_barrier(&self) -> bool {
+        self.region.as_ref().is_some_and(|it| it.is_synchronous())
+    }
+
     /// Whether the shop has two regions, and this one must not serve customers.
     pub fn is_inactive_region(&self) -> bool {
         self.region.as_ref().is_some_and(|it| it.phase() != RegionPhase::Active)

@@ -20,6 +20,7 @@ use crate::unreadable;
 use jiff::Timestamp;
 use k8s_openapi::api::core::v1::Pod;
 use shop_api::condition::{NODE_LOST, READY, STALLED};
+use shop_api::region::Replication;
 use shop_api::spec::{Audience, Observability, Service};
 use shop_api::{ShopDeployment, ShopDeploymentSpec, ShopDeploymentStatus};
 use std::sync::Arc;
@@ -133,7 +134,10 @@ fn without_harmless(spec: &ShopDeploymentSpec) -> ShopDeploymentSpec {
         maintenance_windows: Vec::new(),
         deletion_protection: true,
         managed_by: None,
-        multi_region: None,
+        multi_region: spec
+            .multi_region
+            .clone()
+            .filter(|it| it.replication == Replication::Synchronous),
         observability: Observability {
             mode: spec.observability.mode,
             traces: spec.observability.traces.clone(),

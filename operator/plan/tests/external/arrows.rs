@@ -14,7 +14,7 @@ const ALLOWED: [(&str, &[&str]); 15] = [
     ("shop-contract", &[]),
     ("shop-sentinel", &[]),
     ("shop-faults", &[]),
-    ("shop-link", &["shop-kit-tls", "shop-plan"]),
+    ("shop-link", &["shop-api", "shop-contract", "shop-kit-tls", "shop-plan"]),
     ("shop-workload", &[]),
     (
         "shop-gateway-agent",

@@ -73,7 +73,7 @@ pub(crate) async fn relay_from(
     // A mark that a crash undoes is an event published twice, which its consumers recognise.
     let mut transaction = pool.begin_async_commit().await?;
     let claimed = poll::claim(&mut transaction, tables, bound, BATCH).await?;
-    let published = publish_rows(channel, claimed, MOST, pool.shard(), timeout).await;
+    let published = publish_rows(channel, claimed, MOST, pool, timeout).await?;
     backlog::mark_published(&mut transaction, tables, &published.confirmed).await?;
     backlog::postpone(&mut transaction, tables, &published.refused).await?;
     transaction.commit().await?;
@@ -85,13 +85,16 @@ pub(crate) async fn publish_rows(
     channel: &Channel,
     mut rows: Vec<Claimed>,
     per_message: usize,
-    shard: Option<u16>,
+    pool: &Pool,
     timeout: Duration,
-) -> Published {
+) -> Result<Published, StoreError> {
+    if !rows.is_empty() {
+        pool.pass_barrier().await?;
+    }
     let unbound = Vec::from_iter(rows.extract_if(.., |row| row.kind == STOCK_CHANGED).map(|row| row.id));
-    let mut published = publish_traced(channel, &mut rows, per_message, shard, timeout).await;
+    let mut published = publish_traced(channel, &mut rows, per_message, pool.shard(), timeout).await;
     published.confirmed.extend(unbound);
-    published
+    Ok(published)
 }
 
 async fn publish_traced(

@@ -49,7 +49,7 @@ impl Unmarked {
             return Ok(Outcome::Full);
         }
         let rows = due.into_iter().map(|Due { row, .. }| row).collect();
-        let published = publish_rows(channel, rows, MOST, pool.shard(), timeout).await;
+        let published = publish_rows(channel, rows, MOST, pool, timeout).await?;
         if !published.confirmed.is_empty() {
             self.ids.extend(&published.confirmed);
             self.mark_at.get_or_insert(Instant::now() + MARK_AFTER);

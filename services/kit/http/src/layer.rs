@@ -2,6 +2,7 @@
 //! refusal without a body into a problem, counts it by route template, traces it and logs it once.
 
 use crate::admission::{self, Admission};
+use crate::confirmation::Confirmations;
 use crate::error::problem_response;
 use crate::{ApiError, audit, span};
 use axum::Router;
@@ -106,13 +107,18 @@ async fn run(layer: &HttpLayer, request: Request, route: &str, next: Next) -> Re
     let is_http1 = request.version() < Version::HTTP_2;
     let is_upload = request.method() != Method::GET && route.starts_with(PRODUCT_IMPORTS);
     let deadline = if is_upload { UPLOAD_DEADLINE } else { layer.deadline };
-    let work = AssertUnwindSafe(admitted.during(next.run(request))).catch_unwind();
-    let mut response = match tokio::time::timeout(deadline, work).await {
+    let confirmations = Confirmations::of(request.method(), route);
+    let handler = confirmations.clone().collect(next.run(request));
+    let work = AssertUnwindSafe(admitted.during(handler)).catch_unwind();
+    let response = match tokio::time::timeout(deadline, work).await {
         Ok(Ok(response)) => response,
         Ok(Err(_panic)) => ApiError::internal(tier(layer), "a handler panicked").into_response(),
         Err(_late) => deadline_exceeded(layer, deadline).into_response(),
     };
     admitted.end(response.status());
+    // Waiting for another region says nothing about the load on this process.
+    drop(admitted);
+    let mut response = confirmations.hold(response).await;
     if is_http1 && response.status() == StatusCode::INTERNAL_SERVER_ERROR {
         // So whoever calls the Service's address is soon left with connections to the pods that work.
         response

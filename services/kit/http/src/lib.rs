@@ -5,6 +5,7 @@
 mod admin;
 mod admission;
 mod audit;
+mod confirmation;
 mod error;
 mod extract;
 mod layer;
@@ -19,6 +20,7 @@ mod tls_listener;
 
 pub use admin::{Health, admin_router};
 pub use audit::Actor;
+pub use confirmation::confirm_before_answer;
 pub use error::ApiError;
 pub use extract::{Json, Path, Query};
 pub use layer::{HttpLayer, RequestId};

@@ -2,6 +2,7 @@
 
 use crate::ApiError;
 use crate::admission::Admitted;
+use crate::confirmation::Confirmations;
 use futures::FutureExt;
 use shop_kit_telemetry::Scope;
 
@@ -9,6 +10,7 @@ pub async fn run_to_completion<T: Send + 'static>(
     work: impl Future<Output = Result<T, ApiError>> + Send + 'static,
 ) -> Result<T, ApiError> {
     let place = Admitted::current();
+    let work = Confirmations::current().collect(work);
     let task = tokio::spawn(Scope::current().run(work).inspect(|_| drop(place)));
     // It panicked: the client gets an answer all the same.
     task.await

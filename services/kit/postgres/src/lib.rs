@@ -3,6 +3,7 @@
 //! Made for PgBouncer in transaction mode: no session state, no LISTEN, no advisory lock outside migrations.
 
 mod acquire_timeout;
+mod barrier;
 mod connections;
 mod database;
 pub mod embedded;

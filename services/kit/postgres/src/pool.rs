@@ -1,6 +1,7 @@
 //! A pool of one server, which knows its tier. Connects lazily and gives up on a connection after the acquire timeout.
 
 use crate::acquire_timeout::Attempts;
+use crate::barrier::Barrier;
 use crate::connections::{Connections, PooledConnection};
 use crate::database::shard_of_tier;
 use crate::routes::Purpose;
@@ -38,6 +39,7 @@ pub struct Pool {
     limit: Duration,
     is_away: Arc<AtomicBool>,
     pub(crate) purpose: Purpose,
+    pub(crate) barrier: Option<Arc<Barrier>>,
     /// When its database was last found open. Whoever holds this looks for all.
     pub(crate) open_at: Arc<tokio::sync::Mutex<Instant>>,
 }
@@ -73,7 +75,14 @@ impl Pool {
             .connect_lazy_with(connect_options(at, credentials));
         // The spare way connects by a remembered address. After a failover, an external name has another one.
         let spare = (!is_external).then(|| Spare::of(&pool, credentials.tls.clone()));
+        let for_polls = Timeouts {
+            connections: 1,
+            barrier: None,
+            ..timeouts
+        };
+        let barrier = |limit| Barrier::new(Self::lazy(tier, at, credentials, for_polls), limit);
         Self {
+            barrier: timeouts.barrier.map(barrier),
             connections: Arc::new(Connections::new(pool, spare, timeouts.acquire)),
             tier: tier.into(),
             limit: timeouts.statement * 2,
@@ -114,6 +123,7 @@ impl Pool {
     }
 
     pub(crate) async fn acquire(&self, attempts: &mut Attempts) -> Result<PooledConnection, sqlx::Error> {
+        self.pass_barrier_before_answer();
         self.connections.acquire(attempts).await
     }
 

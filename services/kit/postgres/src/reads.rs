@@ -34,6 +34,7 @@ impl Reads {
         let tier = format!("{}/replica", primary.tier());
         let timeouts = Timeouts {
             acquire: ACQUIRE_TIMEOUT,
+            barrier: None,
             ..settings.timeouts
         };
         let replica = settings.replica.as_ref();

@@ -13,6 +13,9 @@ const INVENTORY_DATABASE: &str = "SHOP_INVENTORY_DATABASE";
 const CONTENT_DATABASE: &str = "SHOP_CONTENT_DATABASE";
 const ANALYTICS_DATABASE: &str = "SHOP_ANALYTICS_DATABASE";
 
+/// Longer than the active region needs to continue without its standby.
+const BARRIER: Duration = Duration::from_secs(6);
+
 /// A role of a database.
 #[derive(Clone, Debug)]
 pub struct Credentials {
@@ -32,6 +35,8 @@ pub struct Timeouts {
     /// After which the server itself ends a statement; set at the role by migrations.
     pub statement: Duration,
     pub connections: u32,
+    /// How long to wait for the standby region at the replication barrier. `None` means that there is no barrier.
+    pub barrier: Option<Duration>,
 }
 
 /// A database without shards: `catalog`, `payments` or `analytics`.
@@ -103,6 +108,7 @@ impl Default for Timeouts {
             acquire: Duration::from_secs(5),
             statement: Duration::from_secs(5),
             connections: 8,
+            barrier: None,
         }
     }
 }
@@ -116,6 +122,7 @@ impl Timeouts {
         }
         Some(Self {
             connections,
+            barrier: env.parsed_or(env::REPLICATION_BARRIER, false)?.then_some(BARRIER),
             ..Self::default()
         })
     }

@@ -2,10 +2,12 @@
 //! and pools as a service has them, on real Postgres servers with an ordinary role, the shards on two servers, so that
 //! a row in the wrong shard is a row that is missing. Waits are generous: a loaded machine is slow, not broken.
 
+mod barrier;
 mod database;
 mod login;
 mod template;
 
+pub use barrier::held_at_barrier;
 pub use database::OneDatabase;
 
 use anyhow::Context;
@@ -69,6 +71,13 @@ impl TwoShards {
     /// All shards, as a service opens them.
     pub fn open(&self) -> ShardedPool {
         ShardedPool::open(self.settings.clone(), CancellationToken::new()).expect("the map was written before")
+    }
+
+    /// All shards, as a service opens them in a shop with synchronous replication between regions.
+    pub fn open_with_barrier(&self) -> ShardedPool {
+        let mut settings = self.settings.clone();
+        settings.timeouts.barrier = Some(TIMEOUT);
+        ShardedPool::open(settings, CancellationToken::new()).expect("the map was written before")
     }
 
     /// All shards, of which `lost` is unavailable. (A server that does not answer may be about to return, so it would

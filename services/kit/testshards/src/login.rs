@@ -15,6 +15,7 @@ pub(crate) const TIMEOUTS: Timeouts = Timeouts {
     acquire: TIMEOUT,
     statement: TIMEOUT,
     connections: 4,
+    barrier: None,
 };
 
 pub(crate) fn credentials(database: &str) -> Credentials {

@@ -1,9 +1,10 @@
 //! Idempotency keys at checkout: played back, refused for another body, repeated after a checkout was cut off.
 
 use crate::fake_services::KETTLE;
-use crate::shop::{Shop, bearer, line, of, place, post, with};
+use crate::shop::{Shop, app_of, bearer, line, of, place, post, with};
 use serde_json::{Value, json};
 use shop_contract::api::Role;
+use shop_kit_testshards::held_at_barrier;
 
 const HEADERS: [(&str, &str); 1] = [("idempotency-key", "k-7")];
 
@@ -92,4 +93,21 @@ async fn a_checkout_that_was_cut_off_is_repeated_at_once_with_its_stock() {
     assert!(!again.headers.contains_key("idempotency-replayed"));
     let state = shop.services.state();
     assert_eq!((state.reserved.len(), state.released.len()), (1, 0));
+}
+
+#[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
+async fn an_order_and_its_replay_are_acknowledged_only_after_the_standby_region_has_the_order() {
+    let shop = Shop::start().await;
+    let (user, pool, url) = (shop.two.user_in(1), shop.pool(1), &shop.services.url);
+    for is_replay in [false, true] {
+        let app = app_of(shop.state(shop.two.open_with_barrier(), url, url));
+        let answer = held_at_barrier(&pool, place(&app, user, &HEADERS, kettle()), async || {})
+            .await
+            .unwrap();
+        assert_eq!(
+            (answer.status, answer.headers.contains_key("idempotency-replayed")),
+            (201, is_replay)
+        );
+    }
 }

@@ -87,6 +87,7 @@ impl StandbySet {
             acquire: PATIENCE,
             statement: STATEMENT_TIMEOUT,
             connections: CONNECTIONS,
+            barrier: None,
         };
         let (tier, credentials) = (
             format!("postgres/{}/replica", credentials.database),

@@ -23,6 +23,7 @@ fn pool_at(server: &Postgres, credentials: &Credentials) -> Pool {
         acquire: TIMEOUT,
         statement: TIMEOUT,
         connections: 1,
+        barrier: None,
     };
     Pool::lazy("postgres/replica", &address, credentials, timeouts)
 }

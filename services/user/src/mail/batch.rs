@@ -37,6 +37,9 @@ pub struct SentBatch {
 /// Sends one batch of a shard.
 pub async fn send_due(pool: &Pool, smtp: &Smtp, metrics: &MailMetrics) -> Result<SentBatch, StoreError> {
     let claimed = claim(pool, BATCH, LEASE).await?;
+    if !claimed.mails.is_empty() {
+        pool.pass_barrier().await?;
+    }
     let batch = Batch {
         pool,
         smtp,

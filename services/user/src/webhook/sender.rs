@@ -106,6 +106,9 @@ impl WebhookSender {
             Some(endpoint) => claim_for(&shard.pool, endpoint, room as i64, LEASE).await?,
             None => claim(&shard.pool, room as i64, LEASE).await?,
         };
+        if !claimed.deliveries.is_empty() {
+            shard.pool.pass_barrier().await?;
+        }
         let is_full = claimed.deliveries.len() >= room;
         for delivery in claimed.deliveries {
             calls.spawn(Scope::current().run(self.clone().deliver(shard.clone(), delivery)));

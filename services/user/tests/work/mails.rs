@@ -8,7 +8,7 @@ use shop_contract::event::{
     UserRegistered,
 };
 use shop_kit_testbroker::TestBroker;
-use shop_kit_testshards::TIMEOUT;
+use shop_kit_testshards::{TIMEOUT, held_at_barrier};
 use shop_user::mail::{MailData, MailMetrics, MailSettings, send_due};
 use shop_user::store::mail::{self, NewMail, add};
 use shop_user::store::unsent::{Requeued, requeue};
@@ -359,4 +359,19 @@ async fn an_address_that_the_server_cannot_take_holds_up_no_other() {
     }
     send_due(&setup.pool(0), &mail.smtp(), &metrics()).await.unwrap();
     assert_eq!((setup.count(0, SENT).await, setup.count(0, WAITING).await), (29, 1));
+}
+
+#[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
+async fn a_mail_is_sent_only_after_the_standby_region_has_it() {
+    let (setup, mail) = (Setup::start().await, TestMail::start());
+    keep(&setup, "ada@example.com", 1).await;
+    let (guarded, smtp, metrics) = (
+        setup.two.open_with_barrier().get(0).unwrap().pool,
+        mail.smtp(),
+        metrics(),
+    );
+    let is_silent = async || assert_eq!(mail.mails().len(), 0);
+    let sent = held_at_barrier(&setup.pool(0), send_due(&guarded, &smtp, &metrics), is_silent).await;
+    assert!(sent.unwrap().unwrap().has_sent);
 }

@@ -5,6 +5,7 @@ use crate::receiver::Receiver;
 use crate::setup::Setup;
 use prometheus::Registry;
 use shop_contract::event::ORDER_SHIPPED;
+use shop_kit_testshards::held_at_barrier;
 use shop_user::schedule::ShardWaker;
 use shop_user::store::notification::{self, NewNotification};
 use shop_user::store::webhook;
@@ -176,4 +177,20 @@ async fn what_waits_goes_with_its_webhook() {
     deliver(&setup.sender()).await;
     assert!(webhook::remove(&setup.pools, ada).await.unwrap());
     assert_eq!((setup.count(0, WAITING).await, setup.count(0, DELIVERED).await), (0, 1));
+}
+
+#[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
+async fn a_webhook_is_called_only_after_the_standby_region_has_the_delivery() {
+    let (setup, receiver) = (Setup::start().await, Receiver::start(0).await);
+    setup.customer_with("ada@example.com", &receiver.url, 1).await;
+    let sender = WebhookSender {
+        shards: setup.two.open_with_barrier(),
+        ..setup.sender()
+    };
+    let is_silent = async || assert_eq!(receiver.calls().len(), 0);
+    held_at_barrier(&setup.pool(0), deliver(&sender), is_silent)
+        .await
+        .unwrap();
+    assert_eq!(receiver.calls().len(), 1);
 }

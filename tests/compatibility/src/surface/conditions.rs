@@ -5,7 +5,7 @@ use anyhow::Result;
 use regex::Regex;
 use shop_api::condition;
 
-pub const TYPES: [&str; 14] = [
+pub const TYPES: [&str; 15] = [
     condition::READY,
     condition::VALID,
     condition::DEGRADED,
@@ -14,6 +14,7 @@ pub const TYPES: [&str; 14] = [
     condition::REDUNDANT,
     condition::RECOVERABLE,
     condition::REGION_REPLICATING,
+    condition::REGION_REDUNDANT,
     condition::RESTORED,
     condition::ENCRYPTED,
     condition::PROGRAMMED,
@@ -26,7 +27,8 @@ pub const TYPES: [&str; 14] = [
 pub const CONSTANTS: &str = "operator/api/src/condition.rs";
 
 /// The code that chooses reasons.
-const SOURCES: [&str; 7] = [
+const SOURCES: [&str; 8] = [
+    "operator/plan/src/component/region_link/redundancy.rs",
     "operator/plan/src/component/region_link/replication.rs",
     "operator/plan/src/operation/backup",
     "operator/plan/src/operation/restore.rs",

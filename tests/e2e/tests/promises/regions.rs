@@ -1,21 +1,23 @@
-//! A running shop gains a standby region, is evacuated to it and back under load, fails over, and drops the region.
+//! A running shop gains a standby region, is evacuated to it and back under load, fails over by hand and
+//! automatically, and drops the region.
 #![allow(clippy::unwrap_used)] // Test code may stop at the first surprise.
 
 use anyhow::ensure;
 use kube::ResourceExt;
 use serde_json::json;
-use shop_api::condition::{READY, REGION_INACTIVE, STALLED, VALID};
+use shop_api::condition::{READY, REGION_INACTIVE, REGION_REDUNDANT, STALLED, VALID};
 use shop_api::region::RegionPhase;
 use shop_client::payment_token::PAYS;
 use shop_e2e::catalogue::PRODUCT;
 use shop_e2e::customers::BackgroundOrders;
 use shop_e2e::fixture::alone;
-use shop_e2e::regions::{Regions, rebuild, until_phase};
+use shop_e2e::regions::{Isolation, Regions, rebuild, until_phase};
 use shop_e2e::{Customer, SOON, Shop, TIMEOUT, eventually, ledger};
 use std::time::Instant;
 use uuid::Uuid;
 
 const WEST: &str = "e2e-region-west";
+const WITNESS: &str = "e2e-region-witness";
 const SERVICES: &str = "app.kubernetes.io/component=service";
 
 async fn database_pods(shop: &Shop) -> Vec<Option<String>> {
@@ -104,6 +106,37 @@ async fn fail_over(regions: &Regions, customer: &Customer, orders: &mut Vec<Uuid
     assert!(!has_order(east, unreplicated).await && has_order(east, *orders.last().unwrap()).await);
 }
 
+/// The west is active. It outlives the loss of its standby, and is then replaced while it keeps taking checkouts.
+async fn fail_over_automatically(regions: &Regions, customer: &Customer, orders: &mut Vec<Uuid>) {
+    let Regions { east, west } = regions;
+    regions.make_synchronous(WITNESS).await;
+    regions.until_redundant().await;
+    let at_west = customer.at(&west.gateway().await.unwrap());
+    let load = BackgroundOrders::start(&[at_west], PRODUCT, |_| PAYS);
+
+    let (isolation, begun) = (Isolation::of(east).await, Instant::now());
+    orders.push(buy_in(west, customer).await);
+    eprintln!("standby lost: next order after {:.1?}", begun.elapsed());
+    west.until_condition(REGION_REDUNDANT, "False", &[]).await;
+    drop(isolation);
+    regions.until_redundant().await;
+    orders.push(buy_in(west, customer).await);
+
+    let (isolation, begun) = (Isolation::of(west).await, Instant::now());
+    until_phase(east, RegionPhase::Active).await;
+    let promoted = begun.elapsed();
+    orders.push(buy_in(east, customer).await);
+    eprintln!(
+        "region lost: promoted after {promoted:.0?}, next order after {:.0?}",
+        begun.elapsed()
+    );
+    let refusal = customer.at(&west.gateway().await.unwrap()).buy().await.unwrap_err();
+    assert!(refusal.to_string().contains("503"), "{refusal}");
+    drop(isolation);
+    until_phase(west, RegionPhase::Fenced).await;
+    orders.extend(load.stop().await);
+}
+
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "needs a cluster"]
 async fn a_shop_is_evacuated_to_its_standby_region_and_back_and_then_fails_over() {
@@ -132,24 +165,31 @@ async fn a_shop_is_evacuated_to_its_standby_region_and_back_and_then_fails_over(
         fail_over(&regions, &customer, &mut orders).await;
         audit(west, &orders).await;
 
-        // The same edit reaches both clusters, as a revert in Git does.
+        fail_over_automatically(&regions, &customer, &mut orders).await;
+        audit(east, &orders).await;
+
+        // The same edits reach both clusters, as reverts in Git do.
         for shop in [east, west] {
+            shop.edit(json!({"multiRegion": {"replication": "Asynchronous"}})).await;
+            shop.until_condition(REGION_REDUNDANT, "False", &["Asynchronous"]).await;
             shop.edit(json!({"multiRegion": null})).await;
         }
-        east.until_condition(VALID, "False", &["only in the active region"])
+        west.until_condition(VALID, "False", &["only in the active region"])
             .await;
-        until_phase(east, RegionPhase::Standby).await;
-        west.settles().await;
+        until_phase(west, RegionPhase::Fenced).await;
+        east.settles().await;
         eventually(SOON, "the slot of the dropped region is removed", || async {
-            let slots = west.sql("catalog-0", "select count(*) from pg_replication_slots").await;
+            let slots = east.sql("catalog-0", "select count(*) from pg_replication_slots").await;
             ensure!(slots == "0", "{slots} slots");
             Ok(())
         })
         .await;
-        assert_eq!(east.pod_names(SERVICES).await, Vec::<String>::new());
-        west.cluster.begin_to_delete_namespace(WEST).await;
+        assert_eq!(west.pod_names(SERVICES).await, Vec::<String>::new());
+        for namespace in [WEST, WITNESS] {
+            west.cluster.begin_to_delete_namespace(namespace).await;
+        }
     };
     let spec = json!({"services": null, "postgres": {"orders": {"replicas": 1}}});
     // An evacuation is refused while a starved database does not answer in time.
-    alone().minutes(20).with_tiny_shop("region-east", spec, test).await;
+    alone().minutes(25).with_tiny_shop("region-east", spec, test).await;
 }

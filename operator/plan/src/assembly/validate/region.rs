@@ -4,7 +4,7 @@ use super::is_label;
 use crate::arbiter::{self, Operation, Stage};
 use crate::component::postgres::Shard;
 use crate::component::region_link;
-use crate::datastore::region::Settings;
+use crate::datastore::region::{Settings, Synchronous};
 use crate::names;
 use crate::observed::Observed;
 use crate::passwords::Round;
@@ -12,7 +12,10 @@ use crate::shop::{Bytes, ValidatedShop};
 use crate::template::annotation;
 use crate::topology::sizing::Compute;
 use crate::validation::{Context, Problems, compute};
-use shop_api::region::{MultiRegion, REGION_ANNOTATION, REQUEST_ANNOTATION, Region, RegionPhase, RegionStatus};
+use jiff::SignedDuration;
+use shop_api::region::{
+    MultiRegion, REGION_ANNOTATION, REQUEST_ANNOTATION, Region, RegionPhase, RegionStatus, Replication,
+};
 use shop_api::spec::GatewayServiceType;
 use shop_api::{ShopDeployment, ShopDeploymentSpec};
 use std::net::IpAddr;
@@ -41,6 +44,7 @@ pub(super) fn validate(shop: &ShopDeployment, context: &Context, problems: &mut 
     };
     check_fields(spec, problems);
     check_combinations(context, problems);
+    let synchronous = synchronous(spec, context, problems);
     let is_preview = shop.metadata.uid.is_none();
     let name = recorded.map(|it| it.name.as_str());
     let name = name.or(annotation(&shop.metadata, REGION_ANNOTATION));
@@ -70,6 +74,7 @@ pub(super) fn validate(shop: &ShopDeployment, context: &Context, problems: &mut 
         request: annotation(&shop.metadata, REQUEST_ANNOTATION).map(str::to_owned),
         image: context.image(None, names::OPERATOR),
         resources: compute::resources(context, &field, &spec.link.resources, LINK, problems).0,
+        synchronous,
     })
 }
 
@@ -129,6 +134,37 @@ fn check_fields(spec: &MultiRegion, problems: &mut Problems) {
     }
 }
 
+fn synchronous(spec: &MultiRegion, context: &Context, problems: &mut Problems) -> Option<Synchronous> {
+    let text = spec.failover_after.as_deref().unwrap_or("15s");
+    let failover_after = text.parse().map(|it: SignedDuration| it.as_secs()).unwrap_or_default();
+    if !(10..=3600).contains(&failover_after) {
+        let rule =
+            "must be a duration from 10s to 1h, because the active region needs time to continue without its standby";
+        problems.add(format!("{FIELD}.failoverAfter"), text, rule);
+    }
+    if spec.replication == Replication::Asynchronous {
+        return None;
+    }
+    for (name, database) in context.spec.postgres.databases() {
+        if database.synchronous == Some(false) && database.replicas != Some(0) {
+            let rule = format!(
+                "cannot be combined with {FIELD}.replication: Synchronous, because a local failover could lose commits"
+            );
+            problems.add(format!("spec.postgres.{name}.synchronous"), false, rule);
+        }
+    }
+    let Some(witness) = &spec.witness else {
+        let rule =
+            "is required for Synchronous replication, because two regions cannot tell a lost region from a cut link";
+        problems.add(format!("{FIELD}.witness"), "nothing", rule);
+        return None;
+    };
+    Some(Synchronous {
+        witness_secret: witness.kubeconfig_secret_ref.name.clone(),
+        failover_after_seconds: failover_after.unsigned_abs(),
+    })
+}
+
 fn is_dns_name(text: &str) -> bool {
     let is_part =
         |part: &str| (1..=63).contains(&part.len()) && !part.starts_with('-') && is_label(&format!("a{part}"));
@@ -174,6 +210,12 @@ pub(in crate::assembly) fn check_edit(
     problems: &mut Problems,
 ) {
     let accepted = seen.accepted_spec.known().filter(|it| it.shop == shop.uid);
+    let regions_before = accepted.and_then(|it| it.spec.multi_region.as_ref());
+    if shop.region.is_none() && regions_before.is_some_and(|it| it.replication == Replication::Synchronous) {
+        // Only the link can lift the barrier, at which the services wait until their pods have been replaced.
+        let rule = "can be removed only after replication has been set to Asynchronous";
+        problems.add(FIELD, "nothing", rule);
+    }
     let (Some(region), Some(before)) = (&shop.region, accepted.map(|it| &it.spec)) else {
         return;
     };

@@ -111,13 +111,12 @@ impl Component for Postgres {
             match instances.switchover.or_else(handover) {
                 // No restart meanwhile: it could ask for the same switchover.
                 Some(switchover) => plan.tasks.push(switchover),
-                None => plan.rollouts.push(rollout::rollout(
-                    &shard.scope(),
-                    shard.database.version,
-                    instances.count,
-                    shard.synchronous(),
-                    seen,
-                )),
+                None => {
+                    let (scope, version) = (shard.scope(), shard.database.version);
+                    let mut rollout = rollout::rollout(&scope, version, instances.count, shard.synchronous(), seen);
+                    rollout.restart_blocker = region::restart_blocker(&shard, seen).or(rollout.restart_blocker);
+                    plan.rollouts.push(rollout);
+                }
             }
         }
         plan.waiting.extend(slots::are_deferred(database).then(|| Waiting {

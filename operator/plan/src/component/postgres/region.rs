@@ -2,8 +2,10 @@
 
 use super::Shard;
 use crate::component::region_link;
+use crate::component::region_link::replication::Regions;
 use crate::datastore::postgres::DECLARED_SLOT;
 use crate::datastore::region::SLOT;
+use crate::observed::Observed;
 use serde_json::{Value, json};
 use shop_api::region::RegionPhase::{
     Active, Demoting, Fenced, HandedOver, Joining, Promoting, Standby, Stopping, TakingOver, Unknown,
@@ -32,4 +34,17 @@ pub(super) fn slot(shard: &Shard<'_>) -> Option<(String, Value)> {
     let phase = shard.shop.region.as_ref()?.phase();
     let is_source = matches!(phase, Active | Stopping | Demoting | HandedOver | Promoting);
     is_source.then(|| (SLOT.into(), json!({"type": "physical", DECLARED_SLOT: true})))
+}
+
+/// The barrier names one member of the standby region, and only a write to the witness can name another.
+pub(super) fn restart_blocker(shard: &Shard<'_>, seen: &Observed) -> Option<String> {
+    let region = shard.shop.region.as_ref();
+    let region = region.filter(|it| it.is_synchronous() && it.phase() == Standby)?;
+    let Regions { own, peer, .. } = Regions::of(shard.shop, region, seen);
+    let without_witness = [Ok(own), peer].into_iter().flatten().find(|it| !it.has_witness)?;
+    Some(format!(
+        "region {} cannot use the witness, so a restart of {} could close the shop",
+        without_witness.region,
+        shard.label()
+    ))
 }

@@ -3,6 +3,7 @@
 
 mod pod;
 mod record;
+pub(crate) mod redundancy;
 pub(crate) mod replication;
 
 use super::common_objects::{self, Backends, Owner, port};
@@ -80,7 +81,13 @@ impl Component for RegionLink {
     fn health(&self, shop: &ValidatedShop, seen: &Observed) -> Health {
         let wanted = replicas(shop).into();
         let health = stateless(seen, LINK, LINK, &object_name(&shop.name), wanted);
-        match replication::check(shop, &self.0, seen) {
+        let regions = replication::Regions::of(shop, &self.0, seen);
+        let required = if self.0.is_synchronous() {
+            redundancy::check(&self.0, &regions)
+        } else {
+            regions.check()
+        };
+        match required {
             Err(problem) if health.state == State::Ready => {
                 Health::new(State::Degraded, problem.message, health.ready, wanted)
             }
@@ -97,9 +104,13 @@ pub fn host(namespace: &str, shop: &str) -> String {
     names::host(namespace, &object_name(shop))
 }
 
-/// The link survives the loss of a node if the databases do.
+/// The link survives the loss of a node if the databases do. With a barrier, the loss of the link would cause a failover.
 fn replicas(shop: &ValidatedShop) -> u16 {
-    if shop.orders().replicas > 0 { 2 } else { 1 }
+    if shop.orders().replicas > 0 || shop.has_barrier() {
+        2
+    } else {
+        1
+    }
 }
 
 pub(crate) fn shards(shop: &ValidatedShop) -> Vec<Shard<'_>> {
@@ -131,7 +142,7 @@ fn peer_service(owner: &Owner<'_>) -> ServiceSpec {
 }
 
 /// The name under which the [`View`] is kept, and whom to ask. The leaders are asked also while no link pod runs, because
-/// a failover must not depend on the link.
+/// a failover with asynchronous replication does not depend on the link.
 pub fn target(shop: &str, seen: &Observed) -> Option<(String, Target)> {
     let link = super::workload_status::deployment(seen, &object_name(shop))?;
     let namespace = link.metadata.namespace.as_deref()?;

@@ -6,15 +6,19 @@ use crate::component::fragment::port::ports;
 use crate::component::fragment::probe::{ProbeAction, live, ready, startup};
 use crate::component::fragment::volume::PodVolumes;
 use crate::component::fragment::{env, security};
+use crate::component::postgres::credentials;
 use crate::component::workload::Pod;
-use crate::datastore::region::{CONFIG, Config, LINK, Settings, ShardConfig};
+use crate::datastore::region::{CONFIG, Config, LINK, PASSWORD, Settings, ShardConfig};
+use crate::datastore::witness;
 use crate::names;
+use crate::task::SecretRef;
 use crate::topology::placement;
 use k8s_openapi::api::core::v1::{Container, PodSpec};
 use serde_json::json;
 use shop_contract::port::{LINK_CONTROL, LINK_PEER, LINK_REPLICATION, POSTGRES};
 
 const PEER_TLS: &str = "/etc/link/peer";
+const WITNESS: &str = "/etc/link/witness";
 
 pub fn pod(owner: &Owner<'_>, region: &Settings) -> Pod {
     let shop = owner.shop;
@@ -27,8 +31,22 @@ pub fn pod(owner: &Owner<'_>, region: &Settings) -> Pod {
         peer_tls: PEER_TLS.into(),
         config_map: object_name(&shop.name),
         shards: Default::default(),
+        witness: None,
     };
-    let mut volumes = PodVolumes::default();
+    let (mut volumes, mut variables) = (PodVolumes::default(), Vec::new());
+    if let Some(synchronous) = &region.synchronous {
+        config.witness = Some(witness::Config {
+            kubeconfig: format!("{WITNESS}/kubeconfig"),
+            config_map: format!("{}-witness", shop.name),
+            failover_after_seconds: synchronous.failover_after_seconds,
+        });
+        // Without the Secret, the link must still carry replication and report the problem.
+        volumes = volumes.optional_secret("witness", &synchronous.witness_secret, &["kubeconfig"], WITNESS);
+        variables.push(env::secret(
+            PASSWORD,
+            &SecretRef::of(&shop.name, credentials::SUPERUSER),
+        ));
+    }
     if let Some(spec) = &shop.spec.multi_region {
         volumes = volumes.whole_secret("peer", &spec.link.secret_ref.name, PEER_TLS);
     }
@@ -39,12 +57,13 @@ pub fn pod(owner: &Owner<'_>, region: &Settings) -> Pod {
         let port = POSTGRES;
         config.shards.insert(label, ShardConfig { host, port, tls });
     }
+    variables.push(env::plain(CONFIG, json!(config).to_string()));
     let listens = ProbeAction::Tcp(LINK_CONTROL);
     let container = Container {
         name: "link".into(),
         image: Some(region.image.clone()),
         args: Some(vec!["link".into()]),
-        env: Some(vec![env::plain(CONFIG, json!(config).to_string())]),
+        env: Some(variables),
         ports: ports(&[
             ("peer", LINK_PEER),
             ("replication", LINK_REPLICATION),

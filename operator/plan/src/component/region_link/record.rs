@@ -1,13 +1,15 @@
 //! What this region tells the other. The role in it is the one that the status has recorded, so a region never announces
 //! a role that it could forget.
 
-use super::shards;
+use super::{shards, view};
 use crate::component::postgres::Shard;
 use crate::component::{self, postgres, rabbitmq, redis, service};
 use crate::datastore::region::{Record, Settings};
 use crate::observed::Observed;
 use crate::shop::ValidatedShop;
+use crate::template::annotation;
 use crate::{names, pod};
+use kube::api::ObjectMeta;
 use std::collections::BTreeMap;
 
 const NEEDED: [&str; 3] = [postgres::NAME, redis::NAME, rabbitmq::NAME];
@@ -15,8 +17,10 @@ const NEEDED: [&str; 3] = [postgres::NAME, redis::NAME, rabbitmq::NAME];
 pub fn record(shop: &ValidatedShop, region: &Settings, seen: &Observed) -> Record {
     let has_leader = |shard: &Shard<'_>| shard.view(seen).known().is_some_and(|it| it.primary().is_some());
     let passwords = seen.passwords.known().map(|it| it.shared_digest.clone());
+    let reading = view(shop, seen).known().and_then(|it| it.witness.clone());
     Record {
         region: region.own.name.clone(),
+        uid: shop.uid.clone(),
         phase: region.phase(),
         epoch: region.role.epoch,
         handover: region.role.handover.clone(),
@@ -26,7 +30,27 @@ pub fn record(shop: &ValidatedShop, region: &Settings, seen: &Observed) -> Recor
         has_leaders: shards(shop).iter().all(has_leader),
         has_datastores: has_datastores(shop, seen),
         has_services: service_pod(seen).is_some(),
+        // A suspension must not look like the loss of a region.
+        has_barrier: region.is_synchronous() && !shop.suspend && all_wait_at_barrier(seen),
+        has_witness: matches!(&reading, Some(Ok(Some(ruling))) if ruling.epoch == region.role.epoch),
+        lacks_ruling: reading == Some(Ok(None)),
     }
+}
+
+/// A Deployment counts as well as its pods, because it can start one at any time.
+fn all_wait_at_barrier(seen: &Observed) -> bool {
+    let (Some(pods), Some(deployments)) = (seen.pods.known(), seen.deployments.known()) else {
+        return false;
+    };
+    let running = pods.iter().filter(|it| !pod::is_replaced(it)).map(|it| &it.metadata);
+    let templates = deployments
+        .iter()
+        .filter_map(|it| it.spec.as_ref()?.template.metadata.as_ref());
+    let component = |pod: &ObjectMeta| pod.labels.as_ref()?.get(names::COMPONENT).cloned();
+    let mut services = running
+        .chain(templates)
+        .filter(|it| component(it).as_deref() == Some(service::NAME));
+    services.all(|it| annotation(it, names::BARRIER_ANNOTATION).is_some())
 }
 
 fn has_datastores(shop: &ValidatedShop, seen: &Observed) -> bool {

@@ -2,13 +2,14 @@
 
 use super::{record, shards, view};
 use crate::datastore::region::{Leader, Record, Settings};
+use crate::datastore::witness::{Reading, Ruling};
 use crate::names;
 use crate::observed::{Observed, Seen};
 use crate::shop::ValidatedShop;
 use shop_api::region::RegionPhase;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// The reason and the message of a false `RegionReplicating` condition.
+/// The reason and the message of a false `RegionReplicating` or `RegionRedundant` condition.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Problem {
     pub reason: &'static str,
@@ -25,13 +26,10 @@ pub struct Regions {
     pub leaders: BTreeMap<String, Option<Leader>>,
     /// The name of the Secret with the passwords.
     pub secret: String,
+    pub witness: Reading,
 }
 
-pub fn check(shop: &ValidatedShop, region: &Settings, seen: &Observed) -> Result<(), Problem> {
-    Regions::of(shop, region, seen).check()
-}
-
-fn problem(reason: &'static str, message: String) -> Problem {
+pub(super) fn problem(reason: &'static str, message: String) -> Problem {
     Problem { reason, message }
 }
 
@@ -48,12 +46,18 @@ impl Regions {
             let found = view.known().and_then(|it| it.leaders.get(&label)).cloned();
             (label, found)
         };
+        let reading = view.known().and_then(|it| it.witness.clone());
         Self {
             own: record(shop, region, seen),
             peer,
             leaders: shards(shop).iter().map(|it| leader(it.label())).collect(),
             secret: names::secret(&shop.name),
+            witness: reading.unwrap_or_else(|| Err("the link has not reported on it".into())),
         }
+    }
+
+    pub fn ruling(&self) -> Option<&Ruling> {
+        self.witness.as_ref().ok()?.as_ref()
     }
 
     /// The label of the first shard whose leader does not answer or does not meet a condition.

@@ -40,6 +40,7 @@ pub fn environment(program: &Program<'_>) -> Vec<EnvVar> {
             shop.restored_at
                 .map(|it| plain(env::TOKENS_SINCE, it.as_second().to_string())),
         )
+        .chain(shop.has_barrier().then(|| plain(env::REPLICATION_BARRIER, "true")))
         .chain(user)
         .collect()
 }

@@ -41,6 +41,9 @@ pub fn pod(program: &Program<'_>, owner: &Owner<'_>, stamps: Option<&str>) -> Po
     let mut pod = Pod::new(spec)
         .with_identity(&identity(program))
         .with_certificate(shop, if service.has_tls { &service.name } else { CLIENT });
+    if shop.has_barrier() {
+        pod.annotations.insert(names::BARRIER_ANNOTATION.into(), "true".into());
+    }
     pod.annotations
         .extend(stamps.map(|it| (names::EXTERNAL_ANNOTATION.into(), it.into())));
     for subject in Subject::ALL.into_iter().filter(|it| uses(program, it.terms().uses)) {

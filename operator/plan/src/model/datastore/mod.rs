@@ -10,6 +10,7 @@ pub mod redis;
 pub mod region;
 pub mod self_managed;
 pub mod storage;
+pub mod witness;
 pub mod workers;
 
 use crate::task::{Summary, Task};

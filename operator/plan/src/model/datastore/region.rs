@@ -2,6 +2,7 @@
 //! See docs/decisions/standby-region.md.
 
 use super::postgres::{CAUGHT_UP, FAR_BEHIND};
+use super::witness::{self, Reading, Ruling};
 use crate::task::SecretRef;
 use k8s_openapi::api::core::v1::ResourceRequirements;
 use serde::{Deserialize, Serialize};
@@ -12,6 +13,8 @@ use std::collections::BTreeMap;
 pub const LINK: &str = "region-link";
 /// The environment variable with the link's [`Config`].
 pub const CONFIG: &str = "SHOP_LINK_CONFIG";
+/// The environment variable with the superuser's password, which only a link with a witness has.
+pub const PASSWORD: &str = "SHOP_LINK_PASSWORD";
 /// The key of the [`Record`] in the link's ConfigMap.
 pub const RECORD: &str = "record.json";
 /// The beginning of the `application_name` of every connection from the other region. No pod's name contains a space,
@@ -32,6 +35,15 @@ pub struct Settings {
     pub request: Option<String>,
     pub image: String,
     pub resources: ResourceRequirements,
+    /// `None` with asynchronous replication.
+    pub synchronous: Option<Synchronous>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub struct Synchronous {
+    /// The name of the Secret with the witness's kubeconfig.
+    pub witness_secret: String,
+    pub failover_after_seconds: u64,
 }
 
 /// What a region tells the other about itself. Fields can be added, but never removed or given another meaning.
@@ -39,6 +51,8 @@ pub struct Settings {
 #[serde(rename_all = "camelCase", default)]
 pub struct Record {
     pub region: String,
+    /// The UID of its ShopDeployment.
+    pub uid: String,
     pub phase: RegionPhase,
     pub epoch: u32,
     pub handover: Option<Handover>,
@@ -53,6 +67,12 @@ pub struct Record {
     pub has_datastores: bool,
     /// Whether any pod of a service may be running.
     pub has_services: bool,
+    /// Whether its replication is synchronous, and every service that may be running waits at the replication barrier.
+    pub has_barrier: bool,
+    /// Whether it can read the witness's ruling for its epoch.
+    pub has_witness: bool,
+    /// Whether its witness answers, and has no ruling.
+    pub lacks_ruling: bool,
 }
 
 /// The settings of a link pod.
@@ -70,6 +90,8 @@ pub struct Config {
     pub config_map: String,
     /// By label, such as `orders-0`.
     pub shards: BTreeMap<String, ShardConfig>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub witness: Option<witness::Config>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -96,6 +118,9 @@ pub struct View {
     pub peer: Result<Record, String>,
     /// By label. A shard whose leader does not answer is missing.
     pub leaders: BTreeMap<String, Leader>,
+    /// `None` if the link has no witness, or does not answer.
+    #[serde(default)]
+    pub witness: Option<Reading>,
 }
 
 /// What the leader of a shard in this region says about itself.
@@ -115,6 +140,10 @@ pub struct Leader {
 impl Settings {
     pub fn phase(&self) -> RegionPhase {
         self.role.phase
+    }
+
+    pub fn is_synchronous(&self) -> bool {
+        self.synchronous.is_some()
     }
 
     /// Whether the databases accept writes, or are being promoted.
@@ -138,6 +167,10 @@ impl Record {
 }
 
 impl View {
+    pub fn ruling(&self) -> Option<&Ruling> {
+        self.witness.as_ref()?.as_ref().ok()?.as_ref()
+    }
+
     /// Lag in the steps that the status shows, and no positions.
     pub fn steady(&self) -> Self {
         let mut steady = self.clone();

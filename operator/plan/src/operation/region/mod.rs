@@ -38,12 +38,14 @@ pub fn defers(shop: &ValidatedShop, component: &ComponentId) -> bool {
     is_joining && kind(component) == postgres::NAME
 }
 
-/// Whether either region is changing its role. Customers are waiting then, so the datastores are polled often.
+/// Whether either region is changing its role, or a takeover is imminent. Customers are waiting then, so the datastores are polled often.
 pub fn is_changing(shop: &ValidatedShop, seen: &Observed) -> bool {
     let view = region_link::view(shop, seen);
     let peer = view.known().and_then(|it| it.peer.as_ref().ok());
     let mut phases = shop.region.iter().map(Settings::phase).chain(peer.map(|it| it.phase));
-    phases.any(RegionPhase::is_changing)
+    let ruling = view.known().and_then(|it| it.ruling());
+    let is_in_sync = ruling.is_some_and(|it| it.shards.values().any(|entry| entry.is_in_sync));
+    phases.any(RegionPhase::is_changing) || (is_in_sync && peer.is_none())
 }
 
 pub fn plan(shop: &ValidatedShop, seen: &Observed, plan: &mut Plan) {
@@ -134,7 +136,14 @@ pub fn advance(shop: &ValidatedShop, region: &Settings, seen: &Observed) -> Regi
             Err(why) => status.refusal = Some(why),
         }
     }
-    let Regions { peer, leaders, .. } = facts.regions;
+    let Regions {
+        peer, leaders, witness, ..
+    } = facts.regions;
+    let ruling = witness.ok().map(Option::unwrap_or_default);
+    let replication = |(name, leader): (String, _)| {
+        let in_sync = ruling.as_ref().map(|it| it.epoch == role.epoch && it.is_in_sync(&name));
+        replication(name, leader, in_sync)
+    };
     RegionStatus {
         phase: role.phase,
         epoch: role.epoch,
@@ -169,7 +178,7 @@ fn on_request(text: &str, shop: &ValidatedShop, facts: &Facts) -> Result<Role, S
     })
 }
 
-fn replication((name, leader): (String, Option<Leader>)) -> ReplicationStatus {
+fn replication(name: String, leader: Option<Leader>, in_sync: Option<bool>) -> ReplicationStatus {
     let Leader {
         lag_bytes, last_commit, ..
     } = leader.unwrap_or_default();
@@ -181,6 +190,7 @@ fn replication((name, leader): (String, Option<Leader>)) -> ReplicationStatus {
     ReplicationStatus {
         name,
         streaming: lag_bytes.is_some(),
+        in_sync,
         lag: lag_bytes.map(|bytes| in_words(bytes).into()),
         last_commit,
     }

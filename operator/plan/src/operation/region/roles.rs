@@ -117,16 +117,21 @@ impl Facts {
     /// A region that has lost its status and has not heard from the other cannot know it. The minutes since 1970 exceed
     /// any counted epoch, and grow with each such failover.
     fn highest_epoch(&self) -> u32 {
-        match (self.own().epoch, self.peer()) {
+        let known = match (self.own().epoch, self.peer()) {
             (0, None) => u32::try_from(self.now.as_second() / 60).unwrap_or_default(),
             (own, peer) => own.max(peer.map_or(0, |it| it.epoch)),
-        }
+        };
+        known.max(self.regions.ruling().map_or(0, |it| it.epoch))
     }
 
     /// The step that follows from the two records and the databases.
     pub fn next(&self) -> Role {
         if let Some(peer) = self.peer().filter(|peer| self.is_replaced_by(peer)) {
             return self.enter(Fenced, self.own().epoch.max(peer.epoch), None);
+        }
+        let ruling = self.regions.ruling();
+        if let Some(ruling) = ruling.filter(|it| claims(self.own()) && it.has_replaced(self.own())) {
+            return self.enter(Fenced, ruling.epoch, None);
         }
         match self.own().phase {
             Joining => self.join(),
@@ -194,7 +199,10 @@ impl Facts {
             .peer()
             .filter(|it| it.phase == HandedOver && it.epoch > self.own().epoch);
         let Some((peer, handover)) = offer.and_then(|peer| Some((peer, peer.handover.as_ref()?))) else {
-            return self.stay("this region keeps a copy of the databases, and runs no services");
+            return match self.regions.ruling().filter(|it| it.has_promoted(self.own())) {
+                Some(ruling) => self.enter(TakingOver, ruling.epoch, None),
+                None => self.stay("this region keeps a copy of the databases, and runs no services"),
+            };
         };
         let has_all = |label: &str, leader: &Leader| {
             let has_end = handover.positions.get(label).is_some_and(|end| leader.position >= *end);

@@ -1,4 +1,5 @@
 mod simulation;
+mod synchronous;
 
 use super::*;
 use crate::datastore::region::{Record, View};
@@ -103,6 +104,7 @@ impl Site {
         let view = View {
             peer: Ok(peer),
             leaders: leaders.map(|it| (it.label(), leader.clone())).collect(),
+            witness: None,
         };
         let view = Seen::Known(datastore::View::Region(view.into()));
         datastores(&mut self.seen).insert("demo-region-link".into(), view);

@@ -202,6 +202,19 @@ fn an_edit_that_restarts_pods_begins_at_once() {
     }
 }
 
+#[test]
+fn only_synchronous_replication_between_regions_restarts_pods() {
+    let spec = |replication| {
+        let link = "link: {secretRef: {name: link}}";
+        deployment(&format!(
+            "multiRegion: {{regions: [], preferredRegion: east, {link}, replication: {replication}}}"
+        ))
+        .spec
+    };
+    assert!(!restarts_pods(&deployment("{}").spec, &spec("Asynchronous")));
+    assert!(restarts_pods(&spec("Synchronous"), &spec("Asynchronous")));
+}
+
 /// Back to the first release: one shop has the second, one is stuck between them, one never got it.
 #[test]
 fn after_a_rollback_the_failed_upgrade_is_taken_back_at_once() {

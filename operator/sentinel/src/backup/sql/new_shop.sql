@@ -11,6 +11,9 @@ select 'truncate user_webhooks, user_webhook_deliveries' where :is_rehearsal and
 -- Reconciliation checks all orders again.
 select 'delete from reconciliation_databases' where to_regclass('reconciliation_databases') is not null \gexec
 
+-- The replication barrier would wait for a standby region of the old shop.
+drop schema if exists shop_region cascade;
+
 -- Of a move it keeps only its buckets.
 select format('alter subscription %1$I disable; alter subscription %1$I set (slot_name = none); drop subscription %1$I', subname)
 from pg_subscription \gexec

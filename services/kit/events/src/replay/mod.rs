@@ -126,7 +126,7 @@ impl<'a> Replay<'a> {
         let ids = Vec::from_iter(next.iter().map(|row| row.id));
         let mut transaction = pool.begin_async_commit().await?;
         let claimed = rows::claim(&mut transaction, self.tables, &ids).await?;
-        let published = publish_rows(channel, claimed, EVENTS_PER_MESSAGE, pool.shard(), CONFIRM_TIMEOUT).await;
+        let published = publish_rows(channel, claimed, EVENTS_PER_MESSAGE, pool, CONFIRM_TIMEOUT).await?;
         backlog::mark_published(&mut transaction, self.tables, &published.confirmed).await?;
         rows::postpone(&mut transaction, self.tables, &published.refused).await?;
         transaction.commit().await?;

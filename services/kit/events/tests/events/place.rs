@@ -25,7 +25,7 @@ fn migrator() -> Migrator {
 
 pub struct Place {
     /// Holds the shard map.
-    two: TwoShards,
+    pub two: TwoShards,
     pub pools: ShardedPool,
 }
 

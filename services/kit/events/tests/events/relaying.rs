@@ -6,7 +6,7 @@ use shop_contract::database::RELAY_LOCK;
 use shop_contract::event::ORDER_WORK;
 use shop_kit_events::{EventMetrics, RelayError, purge, relay_all_shards, relay_batch, relay_one};
 use shop_kit_testbroker::{TestBroker, Wire};
-use shop_kit_testshards::TIMEOUT;
+use shop_kit_testshards::{TIMEOUT, held_at_barrier};
 use std::collections::HashSet;
 use std::time::Duration;
 
@@ -230,4 +230,16 @@ async fn only_what_was_published_long_ago_is_removed() {
     purge(&pool, &TABLES, false).await.unwrap();
     assert_eq!(place.count(0, "select count(*) from test_outbox").await, 2);
     assert_eq!(place.count(0, UNPUBLISHED).await, 1);
+}
+
+#[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
+async fn an_event_is_published_only_after_the_standby_region_has_it() {
+    let (place, broker) = start().await;
+    place.append(0, 1).await;
+    let (_connection, channel) = broker.broker.open("test").await.unwrap();
+    let (pool, guarded) = (place.pool(0), place.two.open_with_barrier().get(0).unwrap().pool);
+    let relay = relay_batch(&guarded, &TABLES, &channel, TIMEOUT);
+    let relayed = held_at_barrier(&pool, relay, async || broker.until_waiting(ORDER_WORK.name, 0).await);
+    assert_eq!(relayed.await.unwrap().unwrap(), (1, 0));
 }

@@ -37,6 +37,7 @@ async fn no_connection_to_a_former_primary_is_kept() {
         acquire: TIMEOUT,
         statement: TIMEOUT,
         connections: 1,
+        barrier: None,
     };
     let pool = Pool::lazy("postgres/catalog", &at, &credentials, timeouts);
     let mut transaction = pool.begin().await.unwrap();

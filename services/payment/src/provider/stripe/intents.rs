@@ -90,10 +90,13 @@ impl Stripe {
             created => created?,
         };
         let is_test = intent.livemode.map(|is_live| !is_live);
-        match reference::attach(&self.pool(charge)?, charge, &intent.id, is_test).await? {
-            true => Ok(intent),
-            false => Err(Error::Unknown("another call was first".to_owned())),
+        let pool = self.pool(charge)?;
+        if !reference::attach(&pool, charge, &intent.id, is_test).await? {
+            return Err(Error::Unknown("another call was first".to_owned()));
         }
+        // A region that lacked the reference would create and confirm a second PaymentIntent.
+        pool.pass_barrier().await?;
+        Ok(intent)
     }
 
     /// Stripe refuses a step that was taken before, so after a refusal the status decides.

@@ -143,6 +143,10 @@ impl Stripe {
 
     async fn try_call(&self, operation: Operation, key: &str, charge: &Charge) -> Result<Outcome, Error> {
         let stored = self.stored(charge).await?;
+        if stored.reference.is_some() {
+            // An earlier attempt may have stored the reference without passing the barrier.
+            self.pool(charge)?.pass_barrier().await?;
+        }
         match (operation, stored.reference.as_deref()) {
             (Operation::Authorize, _) => self.authorize(charge, &stored).await,
             (Operation::Void, None) => Ok(Outcome::Done),

@@ -1,5 +1,6 @@
 //! Workers that call the stand-in for Stripe.
 
+mod barrier;
 mod cards;
 mod keys;
 mod load;

@@ -191,6 +191,7 @@ impl World {
                 peer: own.peer.clone().ok_or(unreachable),
                 leaders: own.leaders.clone(),
                 secret: String::new(),
+                witness: Ok(None),
             },
             running: own.has_services.then(|| "a service".into()),
             unprepared: None,

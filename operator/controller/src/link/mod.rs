@@ -1,5 +1,7 @@
 //! `shop-operator link`, which `shop-link` carries out.
 
+mod witness;
+
 use crate::telemetry;
 use anyhow::{Context, Result};
 use futures::FutureExt;
@@ -7,12 +9,16 @@ use k8s_openapi::api::core::v1::ConfigMap;
 use kube::{Api, Client};
 use shop_contract::port::{LINK_CONTROL, LINK_PEER, LINK_REPLICATION};
 use shop_kit_tls::Tls;
-use shop_link::{Link, Listeners};
-use shop_plan::datastore::region::{CONFIG, Config, RECORD, Record};
+use shop_link::{Guard, Link, Listeners};
+use shop_plan::component::postgres::SUPERUSER;
+use shop_plan::datastore::region::{CONFIG, Config, PASSWORD, RECORD, Record, ShardConfig};
+use sqlx::postgres::PgConnectOptions;
 use std::net::{Ipv4Addr, Ipv6Addr};
 use std::process::ExitCode;
+use std::time::Duration;
 use tokio::net::TcpListener;
 use tokio::signal::unix::{SignalKind, signal};
+use witness::ApiServer;
 
 #[derive(clap::Args)]
 pub struct LinkArguments {
@@ -41,6 +47,7 @@ pub fn link(LinkArguments { config, log }: LinkArguments) -> ExitCode {
 async fn run(config: Config) -> Result<()> {
     let api = Api::default_namespaced(Client::try_default().await?);
     let name = config.config_map.clone();
+    let guard = guard(&config)?;
     let link = Link {
         config,
         local: Tls::Folder(shop_contract::tls::FOLDER.into()),
@@ -52,11 +59,33 @@ async fn run(config: Config) -> Result<()> {
         control: listen(LINK_CONTROL).await?,
     };
     let mut terminate = signal(SignalKind::terminate())?;
-    tokio::select! {
-        () = link.serve(listeners) => {}
-        _ = terminate.recv() => {}
-    }
+    link.serve(listeners, guard, terminate.recv().map(drop)).await;
     Ok(())
+}
+
+fn guard(config: &Config) -> Result<Option<Guard>> {
+    let Some(witness) = &config.witness else {
+        return Ok(None);
+    };
+    let password = std::env::var(PASSWORD).with_context(|| format!("cannot read {PASSWORD}"))?;
+    let login = |(label, shard): (&String, &ShardConfig)| {
+        let options = PgConnectOptions::new_without_pgpass()
+            .host(&shard.host)
+            .port(shard.port)
+            .username(SUPERUSER)
+            .password(&password)
+            .database(label.rsplit_once('-').map_or(label, |(database, _)| database))
+            .application_name("shop-link");
+        let tls = Tls::Folder(shard.tls.clone().into());
+        (label.clone(), shop_kit_tls::postgres_options(options, Some(&tls)))
+    };
+    let shards = config.shards.iter().map(login).collect();
+    let failover_after = Duration::from_secs(witness.failover_after_seconds);
+    Ok(Some(Guard::new(
+        Box::new(ApiServer::new(witness)),
+        shards,
+        failover_after,
+    )))
 }
 
 /// The record is read for each request, because a mounted ConfigMap can be a minute old.

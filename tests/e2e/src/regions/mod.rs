@@ -1,6 +1,10 @@
 //! Two regions of a shop. Two namespaces stand for the two clusters: each has its own ShopDeployment, certificate authority
 //! and datastores, and they communicate only through their links.
 
+mod witness;
+
+pub use witness::Isolation;
+
 use crate::status::{condition, summary};
 use crate::{Shop, TIMEOUT, eventually};
 use anyhow::{Context, ensure};

@@ -1,0 +1,102 @@
+//! Synchronous replication between the two namespaces of [`Regions`]. A third namespace stands for the witness's site.
+
+use super::{LINK_PODS, Regions, create_secret};
+use crate::{SOON, Shop, eventually};
+use anyhow::Context;
+use k8s_openapi::api::core::v1::{Secret, ServiceAccount};
+use k8s_openapi::api::rbac::v1::{Role, RoleBinding};
+use k8s_openapi::{ByteString, NamespaceResourceScope};
+use kube::api::PostParams;
+use kube::{Resource, ResourceExt};
+use serde::Serialize;
+use serde::de::DeserializeOwned;
+use serde_json::{Value, json};
+use shop_api::condition::REGION_REDUNDANT;
+use shop_faults::process::{Signal, signal};
+use std::fmt::Debug;
+
+const NAME: &str = "witness";
+
+impl Regions {
+    /// Follows the steps of docs/automatic-region-failover.md.
+    pub async fn make_synchronous(&self, namespace: &str) {
+        let kubeconfig = self.create_witness(namespace).await;
+        for shop in [&self.east, &self.west] {
+            let secret = json!({"metadata": {"name": NAME}, "stringData": {"kubeconfig": kubeconfig.to_string()}});
+            create_secret(shop, serde_json::from_value(secret).expect("a Secret")).await;
+            let witness = json!({"kubeconfigSecretRef": {"name": NAME}});
+            shop.edit(json!({"multiRegion": {"replication": "Synchronous", "witness": witness}}))
+                .await;
+        }
+    }
+
+    pub async fn until_redundant(&self) {
+        for shop in [&self.east, &self.west] {
+            shop.until_condition(REGION_REDUNDANT, "True", &["InSync"]).await;
+        }
+    }
+
+    async fn create<K>(&self, namespace: &str, object: Value)
+    where
+        K: Resource<Scope = NamespaceResourceScope, DynamicType = ()> + Clone + Debug + Serialize + DeserializeOwned,
+    {
+        let object: K = serde_json::from_value(object).expect("a valid object");
+        let created = self
+            .east
+            .cluster
+            .api::<K>(namespace)
+            .create(&PostParams::default(), &object)
+            .await;
+        created.expect("the witness's object is created");
+    }
+
+    /// Returns the kubeconfig.
+    async fn create_witness(&self, namespace: &str) -> Value {
+        self.east.cluster.create_namespace(namespace).await;
+        let metadata = json!({"name": NAME});
+        let rules = json!([{"apiGroups": [""], "resources": ["configmaps"], "verbs": ["get", "create", "update"]}]);
+        let binding = json!({"metadata": metadata,
+            "roleRef": {"apiGroup": "rbac.authorization.k8s.io", "kind": "Role", "name": NAME},
+            "subjects": [{"kind": "ServiceAccount", "name": NAME, "namespace": namespace}]});
+        let token = json!({"type": "kubernetes.io/service-account-token",
+            "metadata": {"name": NAME, "annotations": {"kubernetes.io/service-account.name": NAME}}});
+        self.create::<ServiceAccount>(namespace, json!({"metadata": metadata}))
+            .await;
+        self.create::<Role>(namespace, json!({"metadata": metadata, "rules": rules}))
+            .await;
+        self.create::<RoleBinding>(namespace, binding).await;
+        self.create::<Secret>(namespace, token).await;
+        let secrets = self.east.cluster.api::<Secret>(namespace);
+        let issued = || async { secrets.get(NAME).await?.data.context("no token yet") };
+        let data = eventually(SOON, "the witness's token is issued", issued).await;
+        let ByteString(token) = &data["token"];
+        let cluster = json!({"server": "https://kubernetes.default.svc", "certificate-authority-data": data["ca.crt"]});
+        json!({
+            "current-context": NAME,
+            "clusters": [{"name": NAME, "cluster": cluster}],
+            "contexts": [{"name": NAME, "context": {"cluster": NAME, "user": NAME, "namespace": namespace}}],
+            "users": [{"name": NAME, "user": {"token": String::from_utf8_lossy(token)}}],
+        })
+    }
+}
+
+/// Stops the processes of a region's link until it is dropped. The region then reaches neither the other region nor the
+/// witness, while its gateway, services and databases keep running.
+pub struct Isolation(Vec<String>);
+
+impl Isolation {
+    pub async fn of(shop: &Shop) -> Self {
+        let pods = shop.pods(LINK_PODS).await.expect("pods can be listed");
+        let isolation = Self(pods.iter().filter_map(ResourceExt::uid).collect());
+        signal(Signal::Stop, &isolation.0).expect("the link is stopped");
+        isolation
+    }
+}
+
+impl Drop for Isolation {
+    fn drop(&mut self) {
+        if let Err(error) = signal(Signal::Continue, &self.0) {
+            eprintln!("the link stays stopped: {error:#}");
+        }
+    }
+}
