@@ -145,7 +145,9 @@ async fn write_setting(server: &mut PgConnection, setting: &Setting) -> Result<b
     let (current, comment): (Option<String>, String) = query.fetch_one(&mut *transaction).await?;
     let is_newer = setting.supersedes(&parse(current.as_deref())?);
     if is_newer {
-        let statements = sqlx::raw_sql(AssertSqlSafe(format!("{INSTALL}; {comment}")));
+        let statements = sqlx::raw_sql(AssertSqlSafe(format!(
+            "set local client_min_messages = warning; {INSTALL}; {comment}"
+        )));
         statements.execute(&mut *transaction).await?;
     }
     transaction.commit().await?;

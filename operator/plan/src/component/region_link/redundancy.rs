@@ -1,7 +1,7 @@
 //! Whether either region could be lost now without the loss of an acknowledged write.
 
 use super::replication::{Problem, Regions, problem};
-use crate::datastore::region::Settings;
+use crate::datastore::region::{Record, Settings};
 
 pub fn check(settings: &Settings, regions: &Regions) -> Result<(), Problem> {
     if !settings.is_synchronous() {
@@ -26,6 +26,11 @@ pub fn check(settings: &Settings, regions: &Regions) -> Result<(), Problem> {
     }
     let unreachable = |why| problem("WitnessUnreachable", format!("the witness cannot be used: {why}"));
     let ruling = regions.witness.as_ref().map_err(unreachable)?.as_ref();
+    let [_, peer] = both;
+    // The active region creates a ruling only after the standby region has found none.
+    if ruling.is_none() && !peer.has_witness && !peer.lacks_ruling {
+        return Err(without_witness(peer));
+    }
     let Some(ruling) = ruling.filter(|ruling| both.iter().any(|it| ruling.is_held_by(it))) else {
         let message = match ruling {
             Some(it) if it.epoch >= regions.own.epoch => format!(
@@ -39,12 +44,8 @@ pub fn check(settings: &Settings, regions: &Regions) -> Result<(), Problem> {
         };
         return Err(problem("WitnessDiffers", message));
     };
-    if let Some(region) = both.iter().find(|it| !it.has_witness) {
-        let message = format!(
-            "region {} cannot read the record at the witness: its status says why",
-            region.region
-        );
-        return Err(problem("WitnessUnreachable", message));
+    if !peer.has_witness {
+        return Err(without_witness(peer));
     }
     match regions.shard_without(|label, _| ruling.is_in_sync(label)) {
         Some(label) => Err(problem(
@@ -53,4 +54,12 @@ pub fn check(settings: &Settings, regions: &Regions) -> Result<(), Problem> {
         )),
         None => Ok(()),
     }
+}
+
+fn without_witness(region: &Record) -> Problem {
+    let message = format!(
+        "region {} has not read the record at the witness: see its status",
+        region.region
+    );
+    problem("WitnessUnreachable", message)
 }

@@ -110,7 +110,11 @@ fn only_a_synchronous_shop_gets_the_barrier_and_the_witness() {
 #[test]
 fn the_condition_says_why_a_region_must_not_be_lost() {
     type Change = fn(&mut Site);
-    let changes: [(Change, &str); 9] = [
+    let changes: [(Change, &str); 10] = [
+        (
+            |it| (it.view().witness, it.view().peer.as_mut().unwrap().has_witness) = (Some(Ok(None)), false),
+            "WitnessUnreachable",
+        ),
         (|it| it.object.spec = deployment(TWO_REGIONS).spec, "Asynchronous"),
         (|it| it.view().peer = Err("no route".into()), "NotReplicating"),
         (|it| it.mark_services(false), "NoBarrier"),
