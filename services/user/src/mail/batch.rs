@@ -37,8 +37,14 @@ pub struct SentBatch {
 /// Sends one batch of a shard.
 pub async fn send_due(pool: &Pool, smtp: &Smtp, metrics: &MailMetrics) -> Result<SentBatch, StoreError> {
     let claimed = claim(pool, BATCH, LEASE).await?;
-    if !claimed.mails.is_empty() {
-        pool.pass_barrier().await?;
+    if !claimed.mails.is_empty()
+        && let Err(error) = pool.pass_barrier().await
+    {
+        for mail in &claimed.mails {
+            let outcome = untried(mail, "the standby region has not confirmed it".to_owned());
+            settle(&pool.of_user(mail.user_id), mail, &outcome).await?;
+        }
+        return Err(error);
     }
     let batch = Batch {
         pool,

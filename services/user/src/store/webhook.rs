@@ -170,6 +170,17 @@ pub async fn settle(pool: &Pool, delivery: &Delivery, outcome: &Outcome) -> Resu
     pool.execute(query).await.map(drop)
 }
 
+/// Returns claimed deliveries to the queue without counting an attempt.
+pub async fn release(pool: &Pool, deliveries: &[Delivery]) -> Result<(), StoreError> {
+    let query = sqlx::query(
+        "update user_webhook_deliveries set claim = null, attempts = attempts - 1, due_at = now() \
+         where event_id = any($1) and claim = any($2)",
+    )
+    .bind(Vec::from_iter(deliveries.iter().map(|it| it.event_id)))
+    .bind(Vec::from_iter(deliveries.iter().map(|it| it.claim)));
+    pool.execute(query).await.map(drop)
+}
+
 /// Removes deliveries older than 30 days.
 pub async fn sweep(pool: &Pool) -> Result<(), StoreError> {
     let old = "created_at < now() - interval '30 days'";

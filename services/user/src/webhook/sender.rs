@@ -5,7 +5,7 @@
 //! id. Each endpoint of the merchant has a sender of its own, which keeps no order and tries for three days.
 
 use crate::schedule::{Schedule, ShardWaker};
-use crate::store::webhook::{Delivery, Outcome, claim, claim_for, settle};
+use crate::store::webhook::{Delivery, Outcome, claim, claim_for, release, settle};
 use crate::webhook::{Endpoint, WebhookClient};
 use prometheus::{IntCounterVec, Registry};
 use shop_kit_postgres::{Shard, ShardedPool, StoreError};
@@ -106,8 +106,11 @@ impl WebhookSender {
             Some(endpoint) => claim_for(&shard.pool, endpoint, room as i64, LEASE).await?,
             None => claim(&shard.pool, room as i64, LEASE).await?,
         };
-        if !claimed.deliveries.is_empty() {
-            shard.pool.pass_barrier().await?;
+        if !claimed.deliveries.is_empty()
+            && let Err(error) = shard.pool.pass_barrier().await
+        {
+            release(&shard.pool, &claimed.deliveries).await?;
+            return Err(error);
         }
         let is_full = claimed.deliveries.len() >= room;
         for delivery in claimed.deliveries {

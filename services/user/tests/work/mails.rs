@@ -375,3 +375,15 @@ async fn a_mail_is_sent_only_after_the_standby_region_has_it() {
     let sent = held_at_barrier(&setup.pool(0), send_due(&guarded, &smtp, &metrics), is_silent).await;
     assert!(sent.unwrap().unwrap().has_sent);
 }
+
+#[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
+async fn a_failing_barrier_uses_up_no_attempt_of_a_mail() {
+    let (setup, mail) = (Setup::start().await, TestMail::start());
+    keep(&setup, "ada@example.com", 2).await;
+    setup.break_barrier().await;
+    let guarded = setup.two.open_with_barrier().get(0).unwrap().pool;
+    send_due(&guarded, &mail.smtp(), &metrics()).await.unwrap_err();
+    let untried = "select count(*) from user_mails where state = 'waiting' and attempts = 0 and claim is null";
+    assert_eq!((setup.count(0, untried).await, mail.mails().len()), (2, 0));
+}

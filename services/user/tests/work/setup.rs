@@ -55,6 +55,15 @@ impl Setup {
         sqlx::query_scalar(query).fetch_one(pool.executor()).await.unwrap()
     }
 
+    /// The barrier of the first shard then fails at once, because its schema lacks the function.
+    pub async fn break_barrier(&self) {
+        let pool = self.pool(0);
+        sqlx::query("create schema shop_region")
+            .execute(pool.executor())
+            .await
+            .unwrap();
+    }
+
     pub async fn until(&self, shard: u16, query: &'static str, wanted: i64) {
         let begun = Instant::now();
         loop {

@@ -194,3 +194,21 @@ async fn a_webhook_is_called_only_after_the_standby_region_has_the_delivery() {
         .unwrap();
     assert_eq!(receiver.calls().len(), 1);
 }
+
+#[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
+async fn a_failing_barrier_uses_up_no_attempt_of_a_webhook() {
+    let (setup, receiver) = (Setup::start().await, Receiver::start(0).await);
+    setup.customer_with("ada@example.com", &receiver.url, 1).await;
+    setup.break_barrier().await;
+    let shard = setup.two.open_with_barrier().get(0).unwrap();
+    setup
+        .sender()
+        .deliver_due(&shard, &mut JoinSet::new())
+        .await
+        .unwrap_err();
+    let attempted = "select count(*) from user_webhook_deliveries where attempts > 0";
+    assert_eq!((setup.count(0, attempted).await, receiver.calls().len()), (0, 0));
+    deliver(&setup.sender()).await;
+    assert_eq!(receiver.calls().len(), 1);
+}
