@@ -8,7 +8,7 @@ use shop_dev::place::Place;
 use shop_dev::verbs::{self, dashboards, down, images as images_verb, node, release, seed, status, up};
 use shop_dev::{choice, failure, process, screen, supervisor};
 use shop_test_runner::commands::{bench, browser, fault, fleet, fuzz, load, overhead};
-use shop_test_runner::{soak, suite};
+use shop_test_runner::{lanes, soak, suite};
 
 #[derive(Parser)]
 #[command(
@@ -69,7 +69,9 @@ enum Verb {
 }
 
 fn main() -> ExitCode {
-    let result = if supervisor::is_this() {
+    let result = if let Some(result) = lanes::serve_cargo() {
+        result.map(|()| ExitCode::SUCCESS)
+    } else if supervisor::is_this() {
         supervisor::run()
     } else {
         supervisor::end_with_it();

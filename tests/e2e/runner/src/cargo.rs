@@ -1,12 +1,15 @@
 //! Runs of cargo, each with its own log. Lints, tests and binaries are compiled once, by clippy. No test is retried.
 
 use std::ffi::OsString;
+use std::io::Write;
 use std::num::NonZero;
 use std::path::{Path, PathBuf};
+use std::process::Command;
 use std::time::Duration;
 
 use anyhow::Result;
 
+use super::lanes;
 use super::node_socket;
 use super::outcome::{self, Outcome};
 use super::tally::Tally;
@@ -26,6 +29,9 @@ pub const END_TO_END: [&str; 2] = ["--test", "promises"];
 
 /// What hangs is ended: no run of tests takes as long, on the slowest machine seen.
 const LIMIT: Duration = Duration::from_secs(45 * 60);
+
+/// The names of the [`lanes`] in which the tests without a cluster run.
+const LANES: [&str; 2] = ["a", "b"];
 
 /// A log that starts anew.
 fn fresh_log(place: &Place, name: &str) -> PathBuf {
@@ -97,7 +103,7 @@ pub fn unit(place: &Place, step: &Step<'_>, tally: &Tally) -> Result<((), String
         args.extend(["--skip", IN_A_BROWSER]);
         note.push_str("; the card form was not tested, because Chromium is not installed");
     }
-    verdict(&run(place, &args, &envs, &log)?, tally, &log).map(|((), text)| ((), text + &note))
+    verdict(&run_in_lanes(place, &args, &envs, &log)?, tally, &log).map(|((), text)| ((), text + &note))
 }
 
 /// The one Rust test that needs Chromium, which `./shop test` installs unless it is run with `--fast`.
@@ -283,12 +289,42 @@ pub fn run_within(
     log: &Path,
 ) -> Result<Outcome> {
     let workspace = Workspace::of(&place.checkout, &place.cache)?;
+    let mut command = test_command(place, &workspace, args, envs)?;
+    let success = command::logged_within(&mut command, log, Some(limit)).is_ok();
+    let text = String::from_utf8_lossy(&std::fs::read(log)?).into_owned();
+    Ok(outcome::read(&text, success))
+}
+
+/// Like [`run`], in [`LANES`] lanes. Each writes its own log, and `log` gets all of them at the end.
+fn run_in_lanes(place: &Place, args: &[&str], envs: &[(&str, PathBuf)], log: &Path) -> Result<Outcome> {
+    let workspace = Workspace::of(&place.checkout, &place.cache)?;
+    let claims = tempfile::tempdir()?;
+    user::chown(claims.path())?;
+    let config = lanes::config(claims.path())?;
+    let args = [&["--config", &config], args].concat();
+    let logs = LANES.map(|lane| log.with_extension(format!("{lane}.log")));
+    let run_lane = |log: &Path| {
+        let _ = std::fs::remove_file(log);
+        command::logged_within(&mut test_command(place, &workspace, &args, envs)?, log, Some(LIMIT))
+    };
+    let passed = std::thread::scope(|scope| {
+        let lanes = logs.each_ref().map(|log| scope.spawn(|| run_lane(log)));
+        lanes.map(|lane| matches!(lane.join(), Ok(Ok(()))))
+    });
+    let mut text = String::new();
+    for lane in &logs {
+        text += &String::from_utf8_lossy(&std::fs::read(lane)?);
+        std::fs::remove_file(lane)?;
+    }
+    command::open_log(log)?.write_all(text.as_bytes())?;
+    Ok(outcome::read(&text, !passed.contains(&false)))
+}
+
+fn test_command(place: &Place, workspace: &Workspace, args: &[&str], envs: &[(&str, PathBuf)]) -> Result<Command> {
     let mut command = workspace.quick("test");
     // A backtrace of a failed assertion says nothing that its message does not.
     command.args(args).env("RUST_BACKTRACE", "0");
     command.env("PATH", search_path([place.bin()])?);
     command.envs(envs.iter().map(|(name, value)| (name, value)));
-    let success = command::logged_within(&mut command, log, Some(limit)).is_ok();
-    let text = String::from_utf8_lossy(&std::fs::read(log)?).into_owned();
-    Ok(outcome::read(&text, success))
+    Ok(command)
 }

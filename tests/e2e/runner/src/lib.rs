@@ -9,6 +9,7 @@ mod charts;
 pub mod commands;
 mod datastores;
 mod fault;
+pub mod lanes;
 mod lint;
 mod node_socket;
 mod outcome;
