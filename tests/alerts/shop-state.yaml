@@ -108,6 +108,48 @@ tests:
               runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopNotRedundant.md
       - {eval_time: 65m, alertname: ShopNotRedundant}
 
+  # Only a region that serves no customers pages. `suspended` has stopped its link on purpose.
+  - name: ShopRegionUnprotected
+    interval: 1m
+    input_series:
+      - series: shop_region_peer_reachable{namespace="shops", shop="standby"}
+        values: 1x9 0x9 1x30
+      - series: shop_region_phase{namespace="shops", shop="standby", phase="Standby"}
+        values: 1x50
+      - series: shop_region_peer_reachable{namespace="shops", shop="active"}
+        values: 1x9 0x19 1x20
+      - series: shop_region_phase{namespace="shops", shop="active", phase="Active"}
+        values: 1x50
+      - series: shop_component_state{namespace="shops", shop="active", component="region-link", state="Degraded"}
+        values: _x10 1x19 stale
+      - series: shop_region_peer_reachable{namespace="shops", shop="suspended"}
+        values: "0x50"
+      - series: shop_region_phase{namespace="shops", shop="suspended", phase="Standby"}
+        values: 1x50
+      - series: shop_component_state{namespace="shops", shop="suspended", component="region-link", state="Suspended"}
+        values: 1x50
+    alert_rule_test:
+      - {eval_time: 11m, alertname: ShopRegionUnprotected}
+      - eval_time: 14m
+        alertname: ShopRegionUnprotected
+        exp_alerts:
+          - exp_labels: {namespace: shops, shop: standby, severity: critical}
+            exp_annotations:
+              summary: The active region of shops/standby does not answer
+              description: This region serves no customers. If the other region is lost, the shop is closed until you fail over.
+              dashboard_url: http://localhost:3000/d/shop-regions?var-namespace=shops&var-shop=standby
+              runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopRegionUnprotected.md
+      - eval_time: 28m
+        alertname: ShopRegionUnprotected
+        exp_alerts:
+          - exp_labels: {namespace: shops, shop: active, severity: warning}
+            exp_annotations:
+              summary: shops/active is not protected against the loss of its region
+              description: Losing the active region now could lose acknowledged orders, or require a restore.
+              dashboard_url: http://localhost:3000/d/shop-regions?var-namespace=shops&var-shop=active
+              runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopRegionUnprotected.md
+      - {eval_time: 45m, alertname: ShopRegionUnprotected}
+
   - name: ShopCapacityShort
     interval: 1m
     input_series:

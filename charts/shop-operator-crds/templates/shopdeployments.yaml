@@ -1793,6 +1793,17 @@ spec:
                     maxItems: 2
                     minItems: 2
                     type: array
+                  rejoin:
+                    description: |-
+                      What a region does after an automatic failover has replaced it. With `Automatic`, it deletes the volumes of its
+                      databases and becomes the standby region, provided that the other region has every write that the built-in
+                      services have acknowledged. With `Manual`, it keeps its data until you run `kubectl shop region rebuild`.
+                      Defaults to `Automatic`, unless a service has its own `image`. It is used only with `Synchronous` replication.
+                    enum:
+                    - Automatic
+                    - Manual
+                    - null
+                    type: string
                   replication:
                     description: |-
                       How the databases replicate to the standby region. With `Asynchronous`, commits do not wait for the other
@@ -8680,6 +8691,9 @@ spec:
                         default: ""
                         type: string
                     type: object
+                  losslessEpoch:
+                    minimum: 0.0
+                    type: integer
                   message:
                     default: ""
                     type: string
@@ -8707,6 +8721,7 @@ spec:
                         - HandedOver
                         - TakingOver
                         - Promoting
+                        - Rebuilding
                         - Unknown
                         type: string
                     type: object
@@ -8722,8 +8737,12 @@ spec:
                     - HandedOver
                     - TakingOver
                     - Promoting
+                    - Rebuilding
                     - Unknown
                     type: string
+                  protectedEpoch:
+                    minimum: 0.0
+                    type: integer
                   refusal:
                     type: string
                   request:

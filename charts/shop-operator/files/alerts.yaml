@@ -550,6 +550,38 @@ groups:
             http://localhost:3000/d/shop-shards?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
           runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopNotRedundant.md
 
+      # If the active region is lost, its own alerts are lost with it, and the standby region may be waiting for a person.
+      - alert: ShopRegionUnprotected
+        expr: |
+          max by (namespace, shop) (shop_region_peer_reachable) == 0
+          and on (namespace, shop) shop_region_phase{phase=~"Standby|HandedOver|Fenced|Rebuilding"}
+          unless on (namespace, shop) shop_component_state{component="region-link",state="Suspended"}
+        for: 2m
+        keep_firing_for: 3m
+        labels: {severity: critical}
+        annotations:
+          summary: The active region of {{ $labels.namespace }}/{{ $labels.shop }} does not answer
+          description: This region serves no customers. If the other region is lost, the shop is closed until you fail over.
+          dashboard_url: >-
+            http://localhost:3000/d/shop-regions?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
+          runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopRegionUnprotected.md
+
+      # The link is degraded unless the regions replicate and, with synchronous replication, are in sync.
+      - alert: ShopRegionUnprotected
+        expr: |
+          max by (namespace, shop) (
+            shop_component_state{component="region-link",state=~"Degraded|Progressing|Unavailable"}
+          )
+        for: 10m
+        keep_firing_for: 3m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.namespace }}/{{ $labels.shop }} is not protected against the loss of its region"
+          description: Losing the active region now could lose acknowledged orders, or require a restore.
+          dashboard_url: >-
+            http://localhost:3000/d/shop-regions?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
+          runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopRegionUnprotected.md
+
       - alert: ShopCapacityShort
         expr: min by (namespace, shop) (shop_condition{condition="CapacitySufficient"}) == 0
         for: 15m

@@ -9,7 +9,7 @@
   resources: [configmaps, secrets, serviceaccounts]
   verbs: [get, list, watch, create, patch, delete]
 # "update" on pods and all but "delete" on endpoints: not for itself; Patroni's Role grants them, and nobody may grant what
-# he does not have. "delete" on endpoints: for those a Patroni wrote after its shop was deleted.
+# he does not have. "delete" on endpoints: for those a Patroni wrote after its shop was deleted, and to rebuild a region.
 - apiGroups: [""]
   resources: [services]
   verbs: [get, list, watch, create, patch, delete]

@@ -11,6 +11,7 @@ import operator from "./operator";
 import overview from "./overview";
 import postgres from "./postgres";
 import redis from "./redis";
+import regions from "./regions";
 import search from "./search";
 import services from "./services";
 import shards from "./shards";
@@ -33,5 +34,6 @@ export const DASHBOARDS = [
   sizing,
   drills,
   backups,
+  regions,
   operator,
 ];

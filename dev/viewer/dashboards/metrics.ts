@@ -22,6 +22,8 @@ const OF_BACKUPS = [
 
 const OF_MOVES = ["shop_move_copied_ratio", "shop_move_switched", "shop_move_stuck", "shop_move_pause_seconds"];
 
+const OF_REGIONS = ["shop_region_phase", "shop_region_peer_reachable", "shop_region_lag_bytes"];
+
 const OF_ENGINES = [
   "shop_analytics_returning_ratio",
   "shop_analytics_today",
@@ -52,7 +54,7 @@ const OF_POLICIES = ["shop_autoscaler_pods", "envoy_shop_degraded", "envoy_http_
 const OF_EDITS = ["shop_size_overridden", "shop_last_edit_monthly_cost", "shop_last_edit_restarts"];
 
 /** These have no series until the first event. */
-export const ABSENT_AT_FIRST = ["ALERTS", "ALERTS_FOR_STATE", "shop_primary_changes_total", ...OF_DRILLS, ...OF_BACKUPS, ...OF_ENGINES, ...OF_MOVES, ...OF_POLICIES, ...OF_EDITS];
+export const ABSENT_AT_FIRST = ["ALERTS", "ALERTS_FOR_STATE", "shop_primary_changes_total", ...OF_DRILLS, ...OF_BACKUPS, ...OF_ENGINES, ...OF_MOVES, ...OF_POLICIES, ...OF_EDITS, ...OF_REGIONS];
 
 /** An event may show as a new series of these, rather than as a changed value. */
 export const APPEARING = [...ABSENT_AT_FIRST, "shop_drift_total", "shop_synthetic_order_failure"];
@@ -75,6 +77,7 @@ export const CONSTANT: Record<string, string> = {
   ...Object.fromEntries(OF_EDITS.map((metric) => [metric, "follows from the spec"])),
   ...Object.fromEntries(OF_BACKUPS.map((metric) => [metric, "the demo has no backups"])),
   ...Object.fromEntries(OF_ENGINES.map((metric) => [metric, "it needs Kafka, OpenSearch, clicks or months of orders"])),
+  ...Object.fromEntries(OF_REGIONS.map((metric) => [metric, "the demo has one region"])),
   ...Object.fromEntries(OF_MOVES.map((metric) => [metric, "only a move changes it"])),
   ...Object.fromEntries(OF_DRILLS.map((metric) => [metric, "only a drill changes it"])),
 };

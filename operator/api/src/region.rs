@@ -41,6 +41,12 @@ pub struct MultiRegion {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(min = 2, max = 12), regex(pattern = DURATION))]
     pub failover_after: Option<String>,
+    /// What a region does after an automatic failover has replaced it. With `Automatic`, it deletes the volumes of its
+    /// databases and becomes the standby region, provided that the other region has every write that the built-in
+    /// services have acknowledged. With `Manual`, it keeps its data until you run `kubectl shop region rebuild`.
+    /// Defaults to `Automatic`, unless a service has its own `image`. It is used only with `Synchronous` replication.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub rejoin: Option<Rejoin>,
     /// The pods and the Service that connect this region to the other.
     pub link: Link,
 }
@@ -65,6 +71,12 @@ pub struct Region {
 pub enum Replication {
     Asynchronous,
     Synchronous,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub enum Rejoin {
+    Automatic,
+    Manual,
 }
 
 /// The witness of a shop with synchronous replication.
@@ -108,7 +120,8 @@ pub struct RegionStatus {
     pub name: String,
     /// The role of this region, or the step of a change of roles. Only an `Active` region runs the gateway and the
     /// services. A `Standby` region replicates from it. A `Joining` region has no databases yet. A `Fenced` region
-    /// keeps its databases read-only and unchanged until a person decides. An evacuated region passes through
+    /// keeps its databases read-only and unchanged. A `Rebuilding` region deletes its databases in order to clone them
+    /// again. An evacuated region passes through
     /// `Stopping`, `Demoting` and `HandedOver`, and its successor through `TakingOver` and `Promoting`.
     pub phase: RegionPhase,
     /// A number that grows with every change of the active region. If both regions claim to be active, the region with
@@ -132,6 +145,14 @@ pub struct RegionStatus {
     /// The replication between the regions, for each shard of each database.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub databases: Vec<ReplicationStatus>,
+    /// The last epoch in which this region was active and `RegionRedundant`. It is removed if the region stops using
+    /// `Synchronous` replication or `Automatic` rejoining. A fenced region rejoins by itself only if it has this field.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub protected_epoch: Option<u32>,
+    /// The last epoch that this region began with an automatic failover in which it promoted the instances that had every
+    /// acknowledged write.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub lossless_epoch: Option<u32>,
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -146,6 +167,7 @@ pub enum RegionPhase {
     HandedOver,
     TakingOver,
     Promoting,
+    Rebuilding,
     #[serde(other)]
     Unknown,
 }
@@ -213,16 +235,18 @@ pub enum Action {
     Evacuate,
     Cancel,
     Failover,
+    Rebuild,
 }
 
 impl Action {
-    pub const ALL: [Self; 3] = [Self::Evacuate, Self::Cancel, Self::Failover];
+    pub const ALL: [Self; 4] = [Self::Evacuate, Self::Cancel, Self::Failover, Self::Rebuild];
 
     pub fn name(self) -> &'static str {
         match self {
             Self::Evacuate => "evacuate",
             Self::Cancel => "cancel",
             Self::Failover => "failover",
+            Self::Rebuild => "rebuild",
         }
     }
 }
@@ -248,11 +272,15 @@ impl fmt::Display for Request {
 }
 
 impl RegionPhase {
+    /// Whether the change of roles can still be cancelled.
+    pub fn can_be_cancelled(self) -> bool {
+        matches!(self, Self::Stopping | Self::Demoting | Self::Rebuilding)
+    }
     /// Whether the region is in the middle of a change of roles.
     pub fn is_changing(self) -> bool {
         matches!(
             self,
-            Self::Stopping | Self::Demoting | Self::HandedOver | Self::TakingOver | Self::Promoting
+            Self::Stopping | Self::Demoting | Self::HandedOver | Self::TakingOver | Self::Promoting | Self::Rebuilding
         )
     }
 }

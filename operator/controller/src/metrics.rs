@@ -33,6 +33,9 @@ pub struct Metrics {
     pub synthetic_orders: ByShop,
     pub synthetic_order_seconds: ByShop,
     replication_lag_bytes: ByShop,
+    region_phase: ByShop,
+    region_peer: ByShop,
+    region_lag_bytes: ByShop,
     /// In the order of [`DRILL_FIGURES`].
     drills: Vec<ByShop>,
     /// In that of [`BACKUP_FIGURES`].
@@ -141,6 +144,22 @@ impl Metrics {
                 "How far a standby is behind its primary; absent while that is unknown.",
                 &["member"],
             )?,
+            region_phase: ByShop::new(
+                "shop_region_phase",
+                "Always 1 for a shop with two regions; the labels hold the name and the role of this region.",
+                &["shop_region", "phase"],
+            )?,
+            region_peer: ByShop::new(
+                "shop_region_peer_reachable",
+                "1 when the other region answers through the link, 0 when it does not.",
+                &[],
+            )?,
+            region_lag_bytes: ByShop::new(
+                "shop_region_lag_bytes",
+                "WAL of a shard that the standby region lacks; absent while the shard is not streaming. In the active \
+                 region, this is the data that an asynchronous failover would lose.",
+                &["part"],
+            )?,
             drills: DRILL_FIGURES
                 .iter()
                 .map(|(name, help, _)| ByShop::new(name, help, &["drill"]))
@@ -225,6 +244,9 @@ impl Metrics {
             &self.shop_managed_elsewhere,
             &self.synthetic_order_seconds,
             &self.replication_lag_bytes,
+            &self.region_phase,
+            &self.region_peer,
+            &self.region_lag_bytes,
             &self.autoscaler_pods,
             &self.capacity_needed,
             &self.connection_budget,
@@ -269,6 +291,12 @@ impl Metrics {
         }
         let recoverable = status.condition(shop_api::condition::RECOVERABLE);
         self.backup_state.set(shop, recoverable.map(|it| ([&*it.reason], 1.0)));
+        let region = status.region.as_ref();
+        let role = region.map(|it| (&*it.name, format!("{:?}", it.phase)));
+        self.region_phase
+            .set(shop, role.iter().map(|(name, phase)| ([*name, phase], 1.0)));
+        self.region_peer
+            .set(shop, region.map(|it| ([], it.peer.is_some().into())));
         let states = Vec::from_iter(status.components.iter().map(state_labels));
         let states = states
             .iter()
@@ -323,6 +351,12 @@ impl Metrics {
     pub fn replication_lag(&self, namespace: &str, shop: &str, standbys: &BTreeMap<&str, u64>) {
         let series = standbys.iter().map(|(member, bytes)| ([*member], *bytes as f64));
         self.replication_lag_bytes.set([namespace, shop], series);
+    }
+
+    /// How many bytes of WAL the standby region lacks, by shard. A shard that is not named has no series any more.
+    pub fn region_lag(&self, namespace: &str, shop: &str, shards: &BTreeMap<&str, u64>) {
+        let series = shards.iter().map(|(label, bytes)| ([*label], *bytes as f64));
+        self.region_lag_bytes.set([namespace, shop], series);
     }
 
     /// Figures of a shop that is gone are gone too.

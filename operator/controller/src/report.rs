@@ -153,7 +153,7 @@ async fn tell_region(context: &Context, shop: &ShopDeployment, status: &ShopDepl
     let changed = status.region.as_ref();
     if let Some(now) = changed.filter(|now| before.is_none_or(|it| it.phase != now.phase)) {
         let text = EventText {
-            warning: now.phase == RegionPhase::Fenced,
+            warning: matches!(now.phase, RegionPhase::Fenced | RegionPhase::Rebuilding),
             action: "Reconcile",
             reason: "RegionRoleChanged",
             note: &format!("region {} is {:?} at epoch {}", now.name, now.phase, now.epoch),

@@ -100,6 +100,10 @@ pub async fn psql(shop: &Shop, psql: &Psql, kubeconfig: &Kubeconfig) -> Result<S
 
 pub async fn switchover(shop: &Shop, wanted: &Switchover) -> Result<String> {
     let shard = shards::named(shop, &wanted.shard).await?;
+    if shard.synchronous && shop.is_standby() {
+        let why = "this is the standby region, whose databases have no synchronous standby to switch over to";
+        return Err(refuse(format!("{}: {why}", shard.name)));
+    }
     let (from, to) = successor(&shard, wanted.to.as_deref()).map_err(|why| refuse(format!("{}: {why}", shard.name)))?;
     let (name, from, to) = (&shard.name, &from.pod, &to.pod);
     if from == to {

@@ -23,8 +23,11 @@ pub enum Command {
     Evacuate(How),
     /// Evacuate the shop to its preferred region; run it in the active region
     Failback(How),
-    /// Cancel an evacuation that has not handed over yet; run it in the region that is being evacuated
+    /// Cancel a rebuild, or an evacuation that has not handed over yet; run it in the region that is being rebuilt or
+    /// evacuated
     Cancel(How),
+    /// Delete the databases of this fenced or standby region, and clone them again from the active region
+    Rebuild(How),
     /// Make this region active after the loss of the other; loses the commits that have not arrived here
     Failover {
         /// State that the other region is turned off, and that its newest commits may be lost
@@ -51,6 +54,7 @@ pub async fn carry_out(shop: &Shop, command: Command) -> Result<Answer> {
         Command::Status { format } => return Ok(show(shop, region, *format)),
         Command::Evacuate(how) | Command::Failback(how) => (Action::Evacuate, how),
         Command::Cancel(how) => (Action::Cancel, how),
+        Command::Rebuild(how) => (Action::Rebuild, how),
         Command::Failover { how, .. } => (Action::Failover, how),
     };
     let preferred = shop.spec()["multiRegion"]["preferredRegion"].as_str();
@@ -72,12 +76,18 @@ pub async fn carry_out(shop: &Shop, command: Command) -> Result<Answer> {
         false,
     )
     .await?;
-    wait(how.timeout, async || pending(&shop.again().await?, action, &text)).await?;
+    let goal = match action {
+        Action::Evacuate | Action::Rebuild => RegionPhase::Standby,
+        Action::Cancel if region.phase == RegionPhase::Rebuilding => RegionPhase::Fenced,
+        Action::Failover | Action::Cancel => RegionPhase::Active,
+    };
+    wait(how.timeout, async || pending(&shop.again().await?, goal, &text)).await?;
     let shop = shop.again().await?;
     let RegionStatus { name, phase, epoch, .. } = region_of(&shop)?;
     let next = match action {
         Action::Evacuate => "; the other region is active and is starting its services: send customers there",
         Action::Failover => "; send customers here",
+        Action::Rebuild => "; its databases are being cloned: see kubectl shop region status",
         Action::Cancel => "",
     };
     Ok(format!("region {name} is {phase:?} at epoch {epoch}{next}\n").into())
@@ -112,11 +122,22 @@ fn question(command: &Command, region: &RegionStatus, preferred: &str) -> Result
             ensure!(*accept_data_loss, refuse(format!("{loss}; {rule}")));
             format!("{loss}; region {name} becomes active, and the commits that have not arrived are lost")
         }
+        Command::Rebuild(_) => {
+            let elsewhere = format!("region {name} is {phase:?}, and only a fenced or standby region can be rebuilt");
+            ensure!(
+                matches!(phase, RegionPhase::Fenced | RegionPhase::Standby),
+                refuse(elsewhere)
+            );
+            format!("the databases of region {name} are deleted, with all commits that the other region lacks")
+        }
+        Command::Cancel(_) if phase == RegionPhase::Rebuilding => {
+            format!("region {name} is fenced, and keeps the volumes that have not been deleted yet")
+        }
         Command::Cancel(_) | Command::Status { .. } => {
             ensure!(
-                matches!(phase, RegionPhase::Stopping | RegionPhase::Demoting),
+                phase.can_be_cancelled(),
                 refuse(format!(
-                    "region {name} is {phase:?}, so there is no evacuation that can be cancelled"
+                    "region {name} is {phase:?}, so there is no evacuation or rebuild that can be cancelled"
                 ))
             );
             format!("the shop opens in region {name} again")
@@ -142,7 +163,7 @@ fn loss_of_failover(region: &RegionStatus) -> Result<String> {
 }
 
 /// What the request still waits for.
-fn pending(shop: &Shop, action: Action, request: &str) -> Result<Option<String>> {
+fn pending(shop: &Shop, goal: RegionPhase, request: &str) -> Result<Option<String>> {
     let region = region_of(shop)?;
     let written = shop.object.annotations().get(REQUEST_ANNOTATION);
     ensure!(
@@ -156,17 +177,13 @@ fn pending(shop: &Shop, action: Action, request: &str) -> Result<Option<String>>
         return Err(refuse(why));
     }
     ensure!(
-        region.phase != RegionPhase::Fenced,
+        region.phase != RegionPhase::Fenced || goal == RegionPhase::Fenced,
         refuse(format!("region {} is fenced: {}", region.name, region.message))
     );
-    let phase = match action {
-        Action::Evacuate => RegionPhase::Standby,
-        Action::Failover | Action::Cancel => RegionPhase::Active,
-    };
-    if region.phase != phase {
+    if region.phase != goal {
         return Ok(Some(format!("{:?}: {}", region.phase, region.message)));
     }
-    let ready = shop.status.condition(READY).filter(|_| phase == RegionPhase::Active);
+    let ready = shop.status.condition(READY).filter(|_| goal == RegionPhase::Active);
     Ok(ready.filter(|it| it.status != "True").map(|it| it.message.clone()))
 }
 
@@ -239,6 +256,9 @@ mod tests {
                 "preferred region east is already active",
             ),
             ("cancel", "Active", &streaming, false, "no evacuation"),
+            ("cancel", "Rebuilding", &cut_off, true, "not been deleted yet"),
+            ("rebuild", "Active", &streaming, false, "only a fenced or standby"),
+            ("rebuild", "Fenced", &cut_off, true, "region east are deleted"),
             ("cancel", "Demoting", &cut_off, true, "opens in region east"),
             (
                 "failover --accept-data-loss",

@@ -5,7 +5,7 @@ use crate::transport::{self, Accepted, Connected};
 use anyhow::{Context, Result, bail, ensure};
 use shop_kit_tls::Tls;
 use shop_plan::component::postgres::{REPLICATION, REWIND};
-use shop_plan::datastore::region::APPLICATION_PREFIX;
+use shop_plan::datastore::region::name_in_other_region;
 use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt};
 use tokio::net::TcpStream;
 
@@ -44,15 +44,6 @@ pub async fn refuse(client: &mut Accepted, message: &str) -> Result<()> {
         .write_all(&[b"E", &length[..], fields.as_bytes()].concat())
         .await?;
     Ok(client.shutdown().await?)
-}
-
-/// The `application_name` under which a primary knows a member of the other region, such as `region west 1`. It has only
-/// the ordinal of the member's pod, because PostgreSQL keeps no more than 63 bytes.
-pub fn name_in_other_region(region: &str, member: &str) -> String {
-    match member.rsplit('-').next().and_then(|it| it.parse::<u16>().ok()) {
-        Some(ordinal) => format!("{APPLICATION_PREFIX}{region} {ordinal}"),
-        None => format!("{APPLICATION_PREFIX}{region}"),
-    }
 }
 
 #[derive(Debug, PartialEq, Eq)]

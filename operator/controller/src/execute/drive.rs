@@ -2,6 +2,7 @@
 //! synthetic order.
 //! Decides nothing.
 
+use super::patroni_state;
 use super::synthetic_order::{self, Wanted};
 use crate::cache::ShopKey;
 use crate::context::Context;
@@ -64,6 +65,9 @@ pub async fn run(context: &Context, key: &ShopKey, memory: &Shared, task: &Task,
                 tell(context, key, false, "VolumeDeleted", &note).await;
             }
             Ok(note)
+        }
+        Task::DeletePatroniState { scope, endpoints, .. } => {
+            patroni_state::delete(&context.client, &key.namespace, scope, endpoints).await
         }
         Task::ReplaceVolume { claim, uid, node } => {
             let outcome = replace(context, key, claim, uid, node).await?;
@@ -157,14 +161,14 @@ async fn restart(context: &Context, key: &ShopKey, pod: &str, uid: &str, reason:
 }
 
 /// Only this very object: its successor of the same name has another uid.
-fn only(uid: &str) -> DeleteParams {
+pub(super) fn only(uid: &str) -> DeleteParams {
     DeleteParams::default().preconditions(Preconditions {
         uid: Some(uid.to_owned()),
         resource_version: None,
     })
 }
 
-fn was_there<T>(deleted: kube::Result<T>) -> Result<bool, String> {
+pub(super) fn was_there<T>(deleted: kube::Result<T>) -> Result<bool, String> {
     match deleted {
         Ok(_) => Ok(true),
         Err(kube::Error::Api(status)) if status.is_not_found() || status.is_conflict() => Ok(false),

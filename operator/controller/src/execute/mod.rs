@@ -3,6 +3,7 @@
 //! is held back after a failure, or (the synthetic order) while the last one is fresh.
 
 mod drive;
+mod patroni_state;
 pub mod permits;
 pub mod repeat;
 mod stalled;

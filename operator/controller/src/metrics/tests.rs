@@ -109,3 +109,26 @@ fn a_step_is_counted_under_its_name() {
             .contains("shop_operator_step_seconds_count{step=\"plan\"} 1")
     );
 }
+
+#[test]
+fn a_region_reports_its_current_role_and_nothing_after_its_removal() {
+    let metrics = Metrics::new().expect("names differ");
+    let series = |region: serde_json::Value| {
+        let status = serde_json::from_value(serde_json::json!({"region": region})).expect("a status");
+        metrics.status("a", "demo", &status);
+        let text = metrics.text();
+        let lines = text.lines().filter(|it| it.starts_with("shop_region_"));
+        Vec::from_iter(lines.map(|it| it.replace('"', "")))
+    };
+    for (phase, peer, reachable) in [("Standby", None, 0), ("Active", Some(serde_json::json!({})), 1)] {
+        let expected = [
+            format!("shop_region_phase{{namespace=a,phase={phase},shop=demo,shop_region=west}} 1"),
+            format!("shop_region_peer_reachable{{namespace=a,shop=demo}} {reachable}"),
+        ];
+        assert_eq!(
+            series(serde_json::json!({"name": "west", "phase": phase, "peer": peer})),
+            expected
+        );
+    }
+    assert_eq!(series(serde_json::Value::Null), Vec::<String>::new());
+}

@@ -186,6 +186,7 @@ pub async fn poll(context: &Context, key: &ShopKey, memory: &Shared) -> Option<D
         }
     };
     context.metrics.replication_lag(&key.namespace, &key.name, &lag(&now));
+    context.metrics.region_lag(&key.namespace, &key.name, &region_lag(&now));
     let mut memory = memory.lock();
     let changed = differs(&memory.polling.thresholds, &memory.datastores, &now);
     let polling = &mut memory.polling;
@@ -296,6 +297,14 @@ fn lag(datastores: &Datastores) -> BTreeMap<&str, u64> {
     views.filter_map(Seen::known).flat_map(View::lag).collect()
 }
 
+fn region_lag(datastores: &Datastores) -> BTreeMap<&str, u64> {
+    let views = datastores.known().into_iter().flat_map(BTreeMap::values);
+    let leaders = views.filter_map(|it| it.known()?.region()).flat_map(|it| &it.leaders);
+    leaders
+        .filter_map(|(label, it)| Some((label.as_str(), it.lag_bytes?)))
+        .collect()
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -326,6 +335,24 @@ mod tests {
         ];
         let datastores = datastores.map(|(name, view)| (name.to_owned(), view));
         assert_eq!(lag(&Seen::Known(datastores.into())), BTreeMap::new());
+    }
+
+    #[test]
+    fn only_a_streaming_shard_has_a_lag_between_the_regions() {
+        let leader = |lag_bytes| shop_plan::datastore::region::Leader {
+            lag_bytes,
+            ..Default::default()
+        };
+        let view = shop_plan::datastore::region::View {
+            peer: Err("no route".into()),
+            leaders: [("orders-0".into(), leader(Some(7))), ("orders-1".into(), leader(None))].into(),
+            witness: None,
+        };
+        let datastores = [("demo-region-link".to_owned(), Seen::Known(View::Region(view.into())))];
+        assert_eq!(
+            region_lag(&Seen::Known(datastores.into())),
+            BTreeMap::from([("orders-0", 7)])
+        );
     }
 
     /// An unhealthy shop whose last poll lies in the future, so that no time has passed since.

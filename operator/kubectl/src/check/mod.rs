@@ -153,7 +153,13 @@ pub fn shop(shop: &Shop, operator: &Operator) -> Vec<Check> {
         // A standby region serves no customers, so only its replication can be checked.
         checks.retain(|it| it.name != "ready" || !shop.is_standby());
         let streams = "every database streams to the standby region";
-        checks.push(condition("regions", REGION_REPLICATING, "True", streams, ""));
+        checks.push(condition(
+            "regions",
+            REGION_REPLICATING,
+            "True",
+            streams,
+            "ShopRegionUnprotected",
+        ));
     }
     if shop.is_suspended() || is_closed || shop.is_standby() {
         return checks;

@@ -166,7 +166,11 @@ impl Facts<'_> {
         let is_complete = self.leaders.keys().eq(found.shards.keys());
         // After an outage of the witness, a writer that is only cut off gets the first turn.
         let has_waited = self.witness_uptime >= PEER_SILENCE;
-        (is_lost && is_complete && has_waited).then(|| claim(found, self.own, found.epoch.saturating_add(1)))
+        let successor = |(label, entry): (&String, &Entry)| Some((label.clone(), entry.standby.clone()?));
+        (is_lost && is_complete && has_waited).then(|| Ruling {
+            successors: found.shards.iter().filter_map(successor).collect(),
+            ..claim(found, self.own, found.epoch.saturating_add(1))
+        })
     }
 }
 
@@ -183,7 +187,7 @@ fn claim(before: &Ruling, own: &Record, epoch: u32) -> Ruling {
         uid: own.uid.clone(),
         replaced_uid: replaced.clone(),
         version: before.version,
-        shards: BTreeMap::new(),
+        ..Ruling::default()
     }
 }
 

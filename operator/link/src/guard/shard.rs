@@ -2,10 +2,10 @@
 
 use super::pace::{Pace, Primary};
 use super::rules::Leader;
-use crate::postgres::name_in_other_region;
+
 use anyhow::{Context, Result, bail, ensure};
 use shop_contract::barrier::{INSTALL, Setting};
-use shop_plan::datastore::region::{APPLICATION_PREFIX, SLOT};
+use shop_plan::datastore::region::{APPLICATION_PREFIX, SLOT, name_in_other_region};
 use sqlx::postgres::PgConnectOptions;
 use sqlx::types::Json;
 use sqlx::{AssertSqlSafe, ConnectOptions, Connection, PgConnection};

@@ -69,9 +69,9 @@ impl Scene {
             epoch: 3,
             region: "east".into(),
             uid: "uid of east".into(),
-            replaced_uid: String::new(),
             version: 7,
             shards: [(SHARD.into(), entry)].into(),
+            ..Ruling::default()
         };
         Self {
             own: record("east", Active, 3),
@@ -241,4 +241,13 @@ fn a_refusal_is_no_silence() {
     let refusal = anyhow!(Refusal("it cannot read its record".into())).context("its address");
     hearing.note(Err(refusal), start + Duration::from_secs(30));
     assert_eq!(hearing.peer().silence, Duration::ZERO);
+}
+
+#[test]
+fn only_an_automatic_takeover_names_the_members_that_have_every_commit() {
+    let taken_over = Scene::in_west().next().unwrap();
+    assert_eq!(taken_over.successors, [(SHARD.into(), MEMBER.into())].into());
+    let forced = Scene::in_west().with(|it| (it.own, it.found) = (record("west", Promoting, 5), Some(taken_over)));
+    let forced = forced.next().unwrap();
+    assert_eq!((forced.epoch, forced.successors.len()), (5, 0));
 }

@@ -119,8 +119,8 @@ fn healths(components: &[Box<dyn Component>], shop: &ValidatedShop, seen: &Obser
         if shop.suspend {
             // What still runs is counted: it is on its way out.
             health = Health::new(State::Suspended, "suspended; the data is kept", health.ready, 0);
-        } else if operation::region::stops(shop, &component.id()) {
-            health = Health::new(State::Suspended, "runs only in the active region", health.ready, 0);
+        } else if let Some(why) = operation::region::why_stopped(shop, &component.id()) {
+            health = Health::new(State::Suspended, why, health.ready, 0);
         }
         (component.id(), health)
     };

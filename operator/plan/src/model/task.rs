@@ -55,6 +55,13 @@ pub enum Task {
     ReplaceVolume { claim: String, uid: String, node: String },
     /// Delete the claim of a server that is gone for good, and whose data are known to be elsewhere.
     DeleteVolume { claim: String, uid: String },
+    /// Delete the Endpoints in which Patroni keeps the state of a shard that has no pods and no volumes, so that it can be
+    /// cloned again. `stop` tells one rebuild from the next.
+    DeletePatroniState {
+        scope: String,
+        endpoints: Vec<String>,
+        stop: String,
+    },
     /// A synthetic customer in each shard of `orders` places an order through the gateway.
     PlaceSyntheticOrder {
         gateway: String,
@@ -116,6 +123,7 @@ impl Task {
             Task::GrowVolume { claim, .. } => Summary::new("grow_volume", claim),
             Task::MarkVolumeInUse { claim, .. } => Summary::new("mark_volume", claim),
             Task::DeleteVolume { claim, .. } => Summary::new("delete_volume", claim),
+            Task::DeletePatroniState { scope, .. } => Summary::new("delete_patroni_state", scope),
             Task::ReplaceVolume { claim, node, .. } => Summary {
                 disruption: Some(Disruption {
                     datastore: None,

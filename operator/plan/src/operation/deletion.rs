@@ -5,6 +5,7 @@
 #[cfg(test)]
 mod tests;
 
+use super::region::rebuild;
 use super::{lost_volume, moves};
 use crate::component::postgres::{self, Database};
 use crate::component::workload_status::existing_replicas;
@@ -37,7 +38,13 @@ pub fn gate(shop: &ValidatedShop, seen: &Observed, plan: &mut Plan) {
     for task in std::mem::take(&mut plan.tasks) {
         let (name, proof) = match &task {
             Task::DeleteVolume { claim, uid } => {
-                let proof = own_claim(shop, claim, uid, seen).and_then(|it| is_surplus(shop, &it, seen, plan));
+                let proof = own_claim(shop, claim, uid, seen).and_then(|it| {
+                    if it.engine == postgres::NAME && rebuild::is_in_progress(shop) {
+                        rebuild::may_delete(shop, it.stateful_set, seen)
+                    } else {
+                        is_surplus(shop, &it, seen, plan)
+                    }
+                });
                 (claim, proof)
             }
             Task::ReplaceVolume { claim, uid, node: _ } => (
@@ -48,6 +55,7 @@ pub fn gate(shop: &ValidatedShop, seen: &Observed, plan: &mut Plan) {
             | Task::RestartPod { .. }
             | Task::GrowVolume { .. }
             | Task::MarkVolumeInUse { .. }
+            | Task::DeletePatroniState { .. }
             | Task::PlaceSyntheticOrder { .. } => {
                 plan.tasks.push(task);
                 continue;

@@ -21,7 +21,8 @@ use serde_json::Value;
 pub fn held(shop: &ValidatedShop, objects: &[&Object], seen: &Observed, goes_live: Option<&str>) -> Vec<Held> {
     let waits = shop.release.upgrade_blocker.is_some();
     let holds = |object: &&Object| match object.kind() {
-        "StatefulSet" => true,
+        // With the files of its time as the active region, an empty member would create a database instead of cloning one.
+        "StatefulSet" => !super::region::rebuilds(shop, &object.component),
         "Deployment" => waits && !lacks_image(object, seen),
         _ => false,
     };

@@ -8,7 +8,7 @@ use crate::operation::rollout;
 use crate::transfer::Subject;
 use shop_api::condition::RESTORED;
 use shop_api::operation::{OperationState, OperationStatus};
-use shop_api::region::RegionPhase;
+
 use shop_api::transfer::TransferPhase;
 use shop_api::{ShopDeploymentStatus, backup, moves};
 
@@ -79,7 +79,7 @@ fn restore(status: &ShopDeploymentStatus, conditions: &Conditions) -> Option<Ope
 
 fn region_change(status: &ShopDeploymentStatus) -> Option<OperationStatus> {
     let it = status.region.as_ref().filter(|it| it.phase.is_changing())?;
-    let can_cancel = matches!(it.phase, RegionPhase::Stopping | RegionPhase::Demoting);
+    let can_cancel = it.phase.can_be_cancelled();
     Some(OperationStatus {
         phase: Some(format!("{:?}", it.phase)),
         cancel: can_cancel.then(|| "kubectl shop region cancel".into()),

@@ -83,6 +83,7 @@ impl World {
                 claim.bind();
                 self.note_task("volumes expanded", task);
             }
+            Task::DeletePatroniState { .. } => unreachable!("the simulated shop has one region"),
             Task::MarkVolumeInUse { claim, uid } => {
                 let found = self.cluster.claims.get_mut(claim).map(|it| &mut it.object.metadata);
                 if let Some(metadata) = found.filter(|it| it.uid.as_ref() == Some(uid)) {

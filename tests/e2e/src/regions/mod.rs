@@ -8,8 +8,8 @@ pub use witness::Isolation;
 use crate::status::{condition, summary};
 use crate::{Shop, TIMEOUT, eventually};
 use anyhow::{Context, ensure};
-use k8s_openapi::api::core::v1::{PersistentVolumeClaim, Secret};
-use kube::api::{DeleteParams, ListParams, ObjectMeta, PostParams};
+use k8s_openapi::api::core::v1::Secret;
+use kube::api::{ObjectMeta, PostParams};
 use rcgen::{BasicConstraints, CertificateParams, CertifiedIssuer, IsCa, KeyPair};
 use serde_json::{Value, json};
 use shop_api::condition::{RECONCILING, REGION_REPLICATING};
@@ -40,22 +40,6 @@ async fn create(shop: &Shop, region: &str, spec: Value) {
     let shops = shop.cluster.raw_shops(shop.namespace());
     let created = shops.create(&PostParams::default(), &manifest).await;
     created.expect("the shop is admitted");
-}
-
-/// Deletes a region's ShopDeployment and volumes, and creates it again.
-pub async fn rebuild(shop: &Shop, region: &str) {
-    let spec = shop.raw_spec().await;
-    shop.delete().await.expect("the shop is deleted");
-    let claims = shop.cluster.api::<PersistentVolumeClaim>(shop.namespace());
-    eventually(TIMEOUT, "the region's pods and volumes are gone", || async {
-        ensure!(shop.pods("").await?.is_empty(), "pods are left");
-        let all = ListParams::default();
-        claims.delete_collection(&DeleteParams::default(), &all).await?;
-        ensure!(claims.list(&all).await?.items.is_empty(), "claims are left");
-        Ok(())
-    })
-    .await;
-    create(shop, region, spec).await;
 }
 
 impl Regions {

@@ -1,5 +1,5 @@
 //! A running shop gains a standby region, is evacuated to it and back under load, fails over by hand and
-//! automatically, and drops the region.
+//! automatically, gets its standby back after each failover, and drops the region.
 #![allow(clippy::unwrap_used)] // Test code may stop at the first surprise.
 
 use anyhow::ensure;
@@ -11,7 +11,7 @@ use shop_client::payment_token::PAYS;
 use shop_e2e::catalogue::PRODUCT;
 use shop_e2e::customers::BackgroundOrders;
 use shop_e2e::fixture::alone;
-use shop_e2e::regions::{Isolation, Regions, rebuild, until_phase};
+use shop_e2e::regions::{Isolation, Regions, until_phase};
 use shop_e2e::{Customer, SOON, Shop, TIMEOUT, eventually, ledger};
 use std::time::Instant;
 use uuid::Uuid;
@@ -101,12 +101,14 @@ async fn fail_over(regions: &Regions, customer: &Customer, orders: &mut Vec<Uuid
     .await;
     assert!(has_order(east, unreplicated).await && !has_order(west, unreplicated).await);
 
-    rebuild(east, "east").await;
+    east.plugin(&["region", "rebuild", "--yes", "--timeout=5m"])
+        .await
+        .unwrap();
     regions.settle().await;
     assert!(!has_order(east, unreplicated).await && has_order(east, *orders.last().unwrap()).await);
 }
 
-/// The west is active. It outlives the loss of its standby, and is then replaced while it keeps taking checkouts.
+/// The west is active. It outlives the loss of its standby, is replaced while it keeps taking checkouts, and rejoins.
 async fn fail_over_automatically(regions: &Regions, customer: &Customer, orders: &mut Vec<Uuid>) {
     let Regions { east, west } = regions;
     regions.make_synchronous(WITNESS).await;
@@ -133,8 +135,18 @@ async fn fail_over_automatically(regions: &Regions, customer: &Customer, orders:
     let refusal = customer.at(&west.gateway().await.unwrap()).buy().await.unwrap_err();
     assert!(refusal.to_string().contains("503"), "{refusal}");
     drop(isolation);
-    until_phase(west, RegionPhase::Fenced).await;
+    let begun = Instant::now();
     orders.extend(load.stop().await);
+    until_phase(west, RegionPhase::Standby).await;
+    regions.until_redundant().await;
+    eprintln!("region returned: protected again after {:.0?}", begun.elapsed());
+    let order = buy_in(east, customer).await;
+    orders.push(order);
+    eventually(SOON, "the rebuilt region replays new orders", || async {
+        ensure!(has_order(west, order).await);
+        Ok(())
+    })
+    .await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -176,7 +188,7 @@ async fn a_shop_is_evacuated_to_its_standby_region_and_back_and_then_fails_over(
         }
         west.until_condition(VALID, "False", &["only in the active region"])
             .await;
-        until_phase(west, RegionPhase::Fenced).await;
+        until_phase(west, RegionPhase::Standby).await;
         east.settles().await;
         eventually(SOON, "the slot of the dropped region is removed", || async {
             let slots = east.sql("catalog-0", "select count(*) from pg_replication_slots").await;

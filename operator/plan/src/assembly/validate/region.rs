@@ -14,7 +14,7 @@ use crate::topology::sizing::Compute;
 use crate::validation::{Context, Problems, compute};
 use jiff::SignedDuration;
 use shop_api::region::{
-    MultiRegion, REGION_ANNOTATION, REQUEST_ANNOTATION, Region, RegionPhase, RegionStatus, Replication,
+    MultiRegion, REGION_ANNOTATION, REQUEST_ANNOTATION, Region, RegionPhase, RegionStatus, Rejoin, Replication,
 };
 use shop_api::spec::GatewayServiceType;
 use shop_api::{ShopDeployment, ShopDeploymentSpec};
@@ -159,7 +159,10 @@ fn synchronous(spec: &MultiRegion, context: &Context, problems: &mut Problems) -
         problems.add(format!("{FIELD}.witness"), "nothing", rule);
         return None;
     };
+    // Only the services of this release are known to wait at the barrier.
+    let has_other_images = context.spec.services.values().any(|it| it.image.is_some());
     Some(Synchronous {
+        rejoins: spec.rejoin.map_or(!has_other_images, |it| it == Rejoin::Automatic),
         witness_secret: witness.kubeconfig_secret_ref.name.clone(),
         failover_after_seconds: failover_after.unsigned_abs(),
     })

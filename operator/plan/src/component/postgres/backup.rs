@@ -76,7 +76,7 @@ pub fn guards_creation(shop: &ValidatedShop) -> bool {
     let is_clone = shop
         .region
         .as_ref()
-        .is_some_and(|it| it.phase() == RegionPhase::Standby);
+        .is_some_and(|it| matches!(it.phase(), RegionPhase::Standby | RegionPhase::Rebuilding));
     !is_clone && repositories(shop).any(|(name, _, it)| name == RESTORE || store(shop, it).is_some())
 }
 

@@ -8,7 +8,7 @@ use crate::datastore::region::SLOT;
 use crate::observed::Observed;
 use serde_json::{Value, json};
 use shop_api::region::RegionPhase::{
-    Active, Demoting, Fenced, HandedOver, Joining, Promoting, Standby, Stopping, TakingOver, Unknown,
+    Active, Demoting, Fenced, HandedOver, Joining, Promoting, Rebuilding, Standby, Stopping, TakingOver, Unknown,
 };
 use shop_contract::port::LINK_REPLICATION;
 
@@ -18,7 +18,7 @@ pub(super) fn standby_cluster(shard: &Shard<'_>) -> Option<Value> {
     let shop = shard.shop;
     Some(match shop.region.as_ref()?.phase() {
         Active | Stopping | Promoting => Value::Null,
-        Standby | TakingOver => json!({
+        Standby | TakingOver | Rebuilding => json!({
             "host": region_link::host(&shop.namespace, &shop.name),
             "port": LINK_REPLICATION,
             "primary_slot_name": SLOT,

@@ -10,6 +10,7 @@ use crate::shop::ValidatedShop;
 use crate::template::annotation;
 use crate::{names, pod};
 use kube::api::ObjectMeta;
+use shop_api::region::RegionPhase;
 use std::collections::BTreeMap;
 
 const NEEDED: [&str; 3] = [postgres::NAME, redis::NAME, rabbitmq::NAME];
@@ -18,6 +19,8 @@ pub fn record(shop: &ValidatedShop, region: &Settings, seen: &Observed) -> Recor
     let has_leader = |shard: &Shard<'_>| shard.view(seen).known().is_some_and(|it| it.primary().is_some());
     let passwords = seen.passwords.known().map(|it| it.shared_digest.clone());
     let reading = view(shop, seen).known().and_then(|it| it.witness.clone());
+    // A planned stop of the databases must not look like the loss of a region.
+    let is_withdrawn = shop.suspend || region.phase() == RegionPhase::Rebuilding;
     Record {
         region: region.own.name.clone(),
         uid: shop.uid.clone(),
@@ -30,10 +33,10 @@ pub fn record(shop: &ValidatedShop, region: &Settings, seen: &Observed) -> Recor
         has_leaders: shards(shop).iter().all(has_leader),
         has_datastores: has_datastores(shop, seen),
         has_services: service_pod(seen).is_some(),
-        // A suspension must not look like the loss of a region.
-        has_barrier: region.is_synchronous() && !shop.suspend && all_wait_at_barrier(seen),
+        has_barrier: region.is_synchronous() && !is_withdrawn && all_wait_at_barrier(seen),
         has_witness: matches!(&reading, Some(Ok(Some(ruling))) if ruling.epoch == region.role.epoch),
         lacks_ruling: reading == Some(Ok(None)),
+        lossless_takeover: region.role.lossless_epoch == Some(region.role.epoch),
     }
 }
 

@@ -91,6 +91,22 @@ impl Regions {
         Ok(peer)
     }
 
+    /// The other region's record if this region could replace its data with a clone of that region's, or why it could not.
+    pub fn source(&self) -> Result<&Record, String> {
+        let peer = self.compatible_peer().map_err(|problem| problem.message)?;
+        let name = &peer.region;
+        match peer.phase {
+            RegionPhase::Active if peer.epoch < self.own.epoch => Err(format!(
+                "region {name} has the lower epoch, so this region may have the newer data"
+            )),
+            RegionPhase::Active if !peer.has_leaders => Err(format!("a database in region {name} has no primary")),
+            RegionPhase::Active => Ok(peer),
+            phase => Err(format!(
+                "region {name} is {phase:?}, and only an active region can be cloned"
+            )),
+        }
+    }
+
     pub fn check(&self) -> Result<(), Problem> {
         use RegionPhase::{Active, Fenced, Joining, Standby};
         let (own, peer) = (&self.own, self.peer.as_ref().map_err(Clone::clone)?);
@@ -116,8 +132,9 @@ impl Regions {
             return Err(problem(if is_joining { "Joining" } else { "ChangingRoles" }, message));
         }
         if let Some(label) = self.shard_without(|_, leader| leader.lag_bytes.is_some()) {
-            let message =
-                format!("{label} is not streaming between the regions: it is being cloned, or its log says why");
+            let message = format!(
+                "{label} is not streaming between the regions: it is being cloned, is reconnecting, or has logged an error"
+            );
             return Err(problem("NotStreaming", message));
         }
         let standby = if own.phase == Standby { own } else { peer };

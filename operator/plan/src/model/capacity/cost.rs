@@ -1,6 +1,7 @@
 //! A price list, and what a month of a shop's requests costs by it.
 
 use super::part::Part;
+use crate::datastore::region::runs_only_when_active;
 use crate::shop::ValidatedShop;
 use crate::topology::sizing::GI;
 use serde::Serialize;
@@ -37,6 +38,9 @@ pub struct Cost {
     pub at_most: f64,
     /// What the total is made of: `postgres`, `postgres volumes`, `egress`.
     pub items: BTreeMap<String, f64>,
+    /// The total of the active and the standby region. The other figures are those of this region in its current role.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub both_regions: Option<f64>,
 }
 
 impl Prices {
@@ -102,9 +106,20 @@ impl Prices {
     }
 
     pub(crate) fn cost(&self, shop: &ValidatedShop, parts: &[Part]) -> Cost {
+        let total = |is_active| self.of_region(shop, parts, is_active).total;
+        Cost {
+            both_regions: shop.region.as_ref().map(|_| total(true) + total(false)),
+            ..self.of_region(shop, parts, !shop.is_inactive_region())
+        }
+    }
+
+    fn of_region(&self, shop: &ValidatedShop, parts: &[Part], is_active: bool) -> Cost {
         let (hours, gi) = (if shop.suspend { 0.0 } else { HOURS }, GI as f64);
         let (mut items, mut more) = (BTreeMap::<String, f64>::new(), 0.0);
-        for part in parts {
+        for part in parts
+            .iter()
+            .filter(|it| is_active || !runs_only_when_active(&it.component))
+        {
             let kind = part
                 .component
                 .0
@@ -122,8 +137,14 @@ impl Prices {
         if shop.gateway.service_type == GatewayServiceType::LoadBalancer {
             items.insert("load balancer".into(), HOURS * self.load_balancer_hour);
         }
-        let sent = hours * shop.demand.sent_an_hour() / gi;
-        items.insert("egress".into(), sent * self.egress);
+        let link = shop.spec.multi_region.as_ref().map(|it| it.link.service_type);
+        if matches!(link, Some(None | Some(GatewayServiceType::LoadBalancer))) {
+            items.insert("region-link load balancer".into(), HOURS * self.load_balancer_hour);
+        }
+        if is_active {
+            let sent = hours * shop.demand.sent_an_hour() / gi;
+            items.insert("egress".into(), sent * self.egress);
+        }
         items.retain(|_, amount| *amount > 0.0);
         let total = items.values().fold(0.0, |sum, amount| sum + amount);
         Cost {
@@ -133,6 +154,7 @@ impl Prices {
             total,
             at_most: total + more,
             items,
+            both_regions: None,
         }
     }
 }

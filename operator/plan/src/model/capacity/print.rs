@@ -79,10 +79,15 @@ impl Capacity {
             "a month"
         };
         let at_most = (at_most != total).then(|| format!(", {at_most} with all autoscalers at their maximum"));
+        let both_regions = cost.both_regions.map(|_| {
+            let both = told(|it| it.both_regions.unwrap_or(it.total));
+            format!("; {both} for both regions, without the traffic between them")
+        });
         format!(
-            "{total} {} {month}{} ({})",
+            "{total} {} {month}{}{} ({})",
             cost.currency,
             at_most.unwrap_or_default(),
+            both_regions.unwrap_or_default(),
             cost.price_list
         )
     }

@@ -3,6 +3,7 @@
 
 use super::postgres::{CAUGHT_UP, FAR_BEHIND};
 use super::witness::{self, Reading, Ruling};
+use crate::object::ComponentId;
 use crate::task::SecretRef;
 use k8s_openapi::api::core::v1::ResourceRequirements;
 use serde::{Deserialize, Serialize};
@@ -44,6 +45,8 @@ pub struct Synchronous {
     /// The name of the Secret with the witness's kubeconfig.
     pub witness_secret: String,
     pub failover_after_seconds: u64,
+    /// Whether a replaced region may rebuild itself.
+    pub rejoins: bool,
 }
 
 /// What a region tells the other about itself. Fields can be added, but never removed or given another meaning.
@@ -73,6 +76,8 @@ pub struct Record {
     pub has_witness: bool,
     /// Whether its witness answers, and has no ruling.
     pub lacks_ruling: bool,
+    /// Whether it began its epoch with every write that the previous writer had acknowledged at the barrier.
+    pub lossless_takeover: bool,
 }
 
 /// The settings of a link pod.
@@ -135,6 +140,20 @@ pub struct Leader {
     pub lag_bytes: Option<u64>,
     /// The time of the last replayed commit, for a standby that is not streaming.
     pub last_commit: Option<String>,
+}
+
+/// The `application_name` under which a primary knows a member of the other region, such as `region west 1`. It has only
+/// the ordinal of the member's pod, because PostgreSQL keeps no more than 63 bytes.
+pub fn name_in_other_region(region: &str, member: &str) -> String {
+    match member.rsplit('-').next().and_then(|it| it.parse::<u16>().ok()) {
+        Some(ordinal) => format!("{APPLICATION_PREFIX}{region} {ordinal}"),
+        None => format!("{APPLICATION_PREFIX}{region}"),
+    }
+}
+
+/// The gateway stops with the services, so that health checks keep customers away from a region that is not active.
+pub fn runs_only_when_active(component: &ComponentId) -> bool {
+    matches!(component.0.split('/').next(), Some("service" | "gateway"))
 }
 
 impl Settings {

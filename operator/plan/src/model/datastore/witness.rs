@@ -33,6 +33,10 @@ pub struct Ruling {
     pub version: u64,
     /// By label. A shard without an entry commits alone.
     pub shards: BTreeMap<String, Entry>,
+    /// The `application_name` of the member that had every acknowledged commit when this epoch began, by label. It is
+    /// empty unless the epoch began with an automatic failover.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub successors: BTreeMap<String, String>,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

@@ -1,6 +1,7 @@
 //! A shop with a standby region: which components run here, the tasks of a change of roles, and the next role.
 //! A role is acted on only after the status has recorded it. See docs/decisions/standby-region.md.
 
+pub(super) mod rebuild;
 mod roles;
 #[cfg(test)]
 mod tests;
@@ -8,9 +9,9 @@ mod tests;
 use crate::component::postgres::{self, credentials};
 use crate::component::region_link::replication::Regions;
 use crate::component::region_link::{self, service_pod};
-use crate::component::{gateway, rabbitmq, redis, service};
+use crate::component::{rabbitmq, redis, service};
 use crate::datastore::postgres::{CAUGHT_UP, FAR_BEHIND};
-use crate::datastore::region::{LINK, Leader, Settings};
+use crate::datastore::region::{LINK, Leader, Settings, runs_only_when_active};
 use crate::names;
 use crate::object::{ComponentId, Plan, Waiting};
 use crate::observed::Observed;
@@ -24,9 +25,20 @@ fn kind(component: &ComponentId) -> &str {
     component.0.split('/').next().unwrap_or_default()
 }
 
-/// The gateway stops too, so that health checks keep customers away from this region.
 pub fn stops(shop: &ValidatedShop, component: &ComponentId) -> bool {
-    shop.is_inactive_region() && [service::NAME, gateway::NAME].contains(&kind(component))
+    why_stopped(shop, component).is_some()
+}
+
+pub fn why_stopped(shop: &ValidatedShop, component: &ComponentId) -> Option<&'static str> {
+    if shop.is_inactive_region() && runs_only_when_active(component) {
+        return Some("runs only in the active region");
+    }
+    rebuilds(shop, component).then_some("is stopped while this region is rebuilt")
+}
+
+/// Whether a component loses its volumes now.
+pub fn rebuilds(shop: &ValidatedShop, component: &ComponentId) -> bool {
+    rebuild::is_in_progress(shop) && kind(component) == postgres::NAME
 }
 
 /// Whether a component must not start before this region has a role. Patroni would create empty databases.
@@ -55,6 +67,9 @@ pub fn plan(shop: &ValidatedShop, seen: &Observed, plan: &mut Plan) {
     match region.phase() {
         RegionPhase::Stopping if running(seen).is_none() => plan.tasks.extend(marks(shop, region, seen)),
         RegionPhase::TakingOver | RegionPhase::Promoting => plan.tasks.extend(preparations(shop, region, seen)),
+        RegionPhase::Rebuilding => plan
+            .tasks
+            .extend(rebuild::next_step(shop, seen).into_iter().flat_map(|it| it.tasks)),
         _ => {}
     }
     if region.phase().is_changing() || region.phase() == RegionPhase::Joining {
@@ -109,8 +124,12 @@ fn facts(shop: &ValidatedShop, region: &Settings, seen: &Observed) -> Facts {
     let due = preparations(shop, region, seen);
     let failure = due.iter().find_map(|task| seen.failure_of(task));
     let cause = failure.map(|why| format!(": {why}")).unwrap_or_default();
+    let regions = Regions::of(shop, region, seen);
+    let step = rebuild::is_in_progress(shop).then(|| rebuild::next_step(shop, seen));
     Facts {
-        regions: Regions::of(shop, region, seen),
+        protected_epoch: rebuild::protected_epoch(region, &regions),
+        undeleted: step.flatten().map(|it| it.message),
+        regions,
         running: running(seen),
         now: shop.now,
         unprepared: (!due.is_empty()).then(|| format!("emptying the queues and the cache{cause}")),
@@ -136,6 +155,10 @@ pub fn advance(shop: &ValidatedShop, region: &Settings, seen: &Observed) -> Regi
             Err(why) => status.refusal = Some(why),
         }
     }
+    if (status.phase, role.phase) == (RegionPhase::Promoting, RegionPhase::Active) {
+        status.lossless_epoch = rebuild::is_lossless(shop, &facts.regions, seen).then_some(role.epoch);
+    }
+    status.protected_epoch = facts.protected_epoch;
     let Regions {
         peer, leaders, witness, ..
     } = facts.regions;

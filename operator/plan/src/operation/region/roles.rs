@@ -6,7 +6,7 @@ use crate::datastore::postgres::FAR_BEHIND;
 use crate::datastore::region::{Leader, Record};
 use jiff::{SignedDuration, Timestamp};
 use shop_api::region::RegionPhase::{
-    self, Active, Demoting, Fenced, HandedOver, Joining, Promoting, Standby, Stopping, TakingOver, Unknown,
+    self, Active, Demoting, Fenced, HandedOver, Joining, Promoting, Rebuilding, Standby, Stopping, TakingOver, Unknown,
 };
 use shop_api::region::{Action, Handover};
 
@@ -14,7 +14,7 @@ use shop_api::region::{Action, Handover};
 const PATIENCE: SignedDuration = SignedDuration::from_mins(1);
 
 const FENCED: &str = "the databases are read-only and unchanged, because they may have commits that the other region \
-    lacks. If the other region is active, save what you need and rebuild this region as docs/regions.md describes. If this \
+    lacks. If the other region is active, save what you need and run kubectl shop region rebuild. If this \
     region has the newest data, run kubectl shop region failover";
 
 /// Whether a region is the writer of its epoch, or is becoming it.
@@ -41,6 +41,10 @@ pub struct Facts {
     pub running: Option<String>,
     /// What must be emptied before the databases are promoted, in words.
     pub unprepared: Option<String>,
+    /// What a rebuild must still delete, in words.
+    pub undeleted: Option<String>,
+    /// See `status.region.protectedEpoch`.
+    pub protected_epoch: Option<u32>,
     pub now: Timestamp,
 }
 
@@ -93,6 +97,18 @@ impl Facts {
                 Ok(self.enter(Stopping, own.epoch, Some(handover)))
             }
             (Action::Cancel, Stopping | Demoting) => Ok(self.resume()),
+            (Action::Cancel, Rebuilding) => Ok(self.enter(Fenced, own.epoch, None)),
+            (Action::Rebuild, Standby | Fenced) => {
+                let source = self.regions.source()?;
+                // Only a write to the witness lets the active region continue without its standby.
+                if own.phase == Standby && source.has_barrier && !source.has_witness {
+                    return Err(format!(
+                        "region {} cannot use the witness, so its writes would fail",
+                        source.region
+                    ));
+                }
+                Ok(self.enter(Rebuilding, source.epoch, None))
+            }
             (Action::Failover, Active | TakingOver | Promoting) if self.has_rival() => {
                 Ok(self.enter(own.phase, own.epoch.saturating_add(1), None))
             }
@@ -137,10 +153,8 @@ impl Facts {
             Joining => self.join(),
             Active => self.stay("this region serves customers"),
             Standby => self.follow(),
-            Fenced => Role {
-                epoch: self.own().epoch.max(self.peer().map_or(0, |peer| peer.epoch)),
-                ..self.stay(FENCED)
-            },
+            Fenced => self.rejoin(),
+            Rebuilding => self.rebuild(),
             Stopping => self.stop(),
             Demoting => self.demote(),
             HandedOver => self.await_successor(),
@@ -156,7 +170,7 @@ impl Facts {
             Joining | Fenced | Unknown => false,
             HandedOver => claims && peer.epoch >= own.epoch && !self.is_taken_over(peer),
             // A writer with a lower epoch has been restored from an older copy.
-            Standby => claims && peer.epoch != own.epoch,
+            Standby | Rebuilding => claims && peer.epoch != own.epoch,
             // A region that has handed over at a higher epoch has been the writer since this one was.
             Active | Stopping | Demoting | TakingOver | Promoting => {
                 (claims || peer.phase == HandedOver) && peer.epoch > own.epoch
@@ -191,6 +205,29 @@ impl Facts {
                  failover in region {0}",
                 peer.region
             )),
+        }
+    }
+
+    /// A fenced region gives up its data by itself only if the successor has all that this region has acknowledged.
+    fn rejoin(&self) -> Role {
+        let next_epoch = self.protected_epoch.and_then(|it| it.checked_add(1));
+        let has_all = |peer: &&Record| peer.lossless_takeover && Some(peer.epoch) == next_epoch;
+        // A primary that is stopped would wait for a standby to take over.
+        let is_demoted = self.regions.leaders.values().flatten().all(|it| it.is_in_recovery);
+        if is_demoted && let Some(source) = self.regions.source().ok().filter(has_all) {
+            return self.enter(Rebuilding, source.epoch, None);
+        }
+        Role {
+            epoch: self.own().epoch.max(self.peer().map_or(0, |peer| peer.epoch)),
+            ..self.stay(FENCED)
+        }
+    }
+
+    fn rebuild(&self) -> Role {
+        match (self.regions.source(), &self.undeleted) {
+            (Err(why), _) => self.stay(format!("the rebuild waits, because {why}")),
+            (Ok(_), Some(step)) => self.stay(step),
+            (Ok(source), None) => self.enter(Standby, source.epoch, None),
         }
     }
 

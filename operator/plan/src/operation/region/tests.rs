@@ -1,3 +1,4 @@
+mod rebuild;
 mod simulation;
 mod synchronous;
 
@@ -504,6 +505,38 @@ fn a_standby_region_reports_no_transfer() {
         let operations = site.object.status.unwrap().operations;
         assert_eq!(operations.iter().any(|it| it.kind == "PaymentTransfer"), is_listed);
     }
+}
+
+#[test]
+fn the_cost_is_that_of_the_role_and_names_the_total_of_both_regions() {
+    let capacity = |phase| Site::new("east", Some(phase), "").planned().plan.capacity;
+    let [active, standby] = [Active, Standby].map(|phase| capacity(phase).cost.unwrap());
+    for item in ["services", "gateway", "egress"] {
+        assert!(
+            active.items.contains_key(item) && !standby.items.contains_key(item),
+            "{item}"
+        );
+    }
+    for item in [
+        "postgres",
+        "postgres volumes",
+        "region-link",
+        "region-link load balancer",
+    ] {
+        assert_eq!(active.items[item], standby.items[item]);
+    }
+    let both = active.total + standby.total;
+    assert_eq!([active.both_regions, standby.both_regions], [Some(both); 2]);
+    let mut alone = Site::new("east", None, "");
+    alone.object.spec.multi_region = None;
+    let before = alone.planned().plan.capacity.cost.unwrap();
+    assert_eq!(before.both_regions, None);
+    let [before_in_words, both] = [before.total, both].map(crate::capacity::print::money);
+    let words = capacity(Active).cost_in_words(Some(&before));
+    assert!(
+        words.contains(&format!("; {before_in_words} → {both} for both regions")),
+        "{words}"
+    );
 }
 
 #[test]

@@ -7,7 +7,7 @@ use proptest::prelude::*;
 use proptest::test_runner::TestRunner;
 use shop_api::region::Action;
 use shop_api::region::RegionPhase::{
-    self, Active, Demoting, Fenced, HandedOver, Promoting, Standby, Stopping, TakingOver,
+    self, Active, Demoting, Fenced, HandedOver, Promoting, Rebuilding, Standby, Stopping, TakingOver,
 };
 use std::cell::Cell;
 use std::collections::BTreeMap;
@@ -26,6 +26,8 @@ enum Entry {
 struct Database {
     log: Vec<Entry>,
     is_primary: bool,
+    /// A rebuild has deleted it, and it has not been cloned yet.
+    is_deleted: bool,
 }
 
 #[derive(Clone, Debug)]
@@ -74,8 +76,27 @@ struct World {
     acknowledged: Vec<(usize, Entry)>,
     /// Whether a person has accepted a loss of data.
     was_forced: bool,
+    /// Whether a rebuild has begun, whose cancellation fences the region.
+    was_rebuilt: bool,
     clock: u32,
     handovers: u32,
+    rebuilds: u32,
+}
+
+impl Region {
+    fn regions(&self) -> Regions {
+        let unreachable = Problem {
+            reason: "PeerUnreachable",
+            message: "the link is cut".into(),
+        };
+        Regions {
+            own: self.role.clone(),
+            peer: self.peer.clone().ok_or(unreachable),
+            leaders: self.leaders.clone(),
+            secret: String::new(),
+            witness: Ok(None),
+        }
+    }
 }
 
 impl World {
@@ -87,11 +108,12 @@ impl World {
                 epoch: 1,
                 passwords: "same".into(),
                 has_datastores: true,
+                has_leaders: true,
                 ..Record::default()
             };
             let database = Database {
-                log: Vec::new(),
                 is_primary: phase == Active,
+                ..Database::default()
             };
             Region {
                 published: role.clone(),
@@ -107,8 +129,10 @@ impl World {
             is_linked: true,
             acknowledged: Vec::new(),
             was_forced: false,
+            was_rebuilt: false,
             clock: 0,
             handovers: 0,
+            rebuilds: 0,
         }
     }
 
@@ -122,6 +146,7 @@ impl World {
             Step::Publish => {
                 own.published = Record {
                     has_services: own.has_services,
+                    has_leaders: own.databases.iter().all(|it| !it.is_deleted),
                     ..own.role.clone()
                 }
             }
@@ -139,9 +164,20 @@ impl World {
                     last_commit: None,
                 };
                 let leaders = SHARDS.iter().zip(&own.databases);
-                own.leaders = leaders.map(|(name, it)| (name.to_string(), Some(leader(it)))).collect();
+                own.leaders = leaders
+                    .map(|(name, it)| (name.to_string(), (!it.is_deleted).then(|| leader(it))))
+                    .collect();
             }
             Step::ScaleServices => own.has_services = own.role.phase == Active,
+            Step::Configure(shard) if own.role.phase == Rebuilding => {
+                let has_source = own.regions().source().is_ok_and(|it| it.epoch == own.role.epoch);
+                let database = &mut own.databases[shard];
+                database.is_primary = false;
+                if has_source {
+                    (database.log, database.is_deleted) = (Vec::new(), true);
+                }
+            }
+            Step::Configure(shard) if own.databases[shard].is_deleted => {}
             Step::Configure(shard) => {
                 let database = &mut own.databases[shard];
                 let is_primary = matches!(own.role.phase, Active | Stopping | Promoting);
@@ -151,6 +187,13 @@ impl World {
                 if let (Stopping, false, Some(handover)) = (own.role.phase, own.has_services, &own.role.handover) {
                     database.log.push(Entry::Mark(handover.id.clone()));
                 }
+            }
+            Step::Replicate(shard) if other.databases[shard].is_deleted => {}
+            Step::Replicate(shard) if may_stream && own.databases[shard].is_deleted => {
+                own.databases[shard] = Database {
+                    is_primary: false,
+                    ..other.databases[shard].clone()
+                };
             }
             Step::Replicate(shard) if may_stream && !own.databases[shard].is_primary => {
                 let (copy, source) = (&mut own.databases[shard].log, &other.databases[shard]);
@@ -181,18 +224,11 @@ impl World {
 
     fn decide(&mut self, side: usize, step: Step) {
         let own = &mut self.regions[side];
-        let unreachable = Problem {
-            reason: "PeerUnreachable",
-            message: "the link is cut".into(),
-        };
+        let has_data = own.databases.iter().any(|it| !it.is_deleted);
         let facts = Facts {
-            regions: Regions {
-                own: own.role.clone(),
-                peer: own.peer.clone().ok_or(unreachable),
-                leaders: own.leaders.clone(),
-                secret: String::new(),
-                witness: Ok(None),
-            },
+            regions: own.regions(),
+            undeleted: has_data.then(|| "a volume".into()),
+            protected_epoch: None,
             running: own.has_services.then(|| "a service".into()),
             unprepared: None,
             now: jiff::Timestamp::from_second(self.clock.into()).unwrap(),
@@ -203,23 +239,27 @@ impl World {
             && let Ok(requested) = facts.on_request(action, &self.clock.to_string())
         {
             self.was_forced |= action == Action::Failover;
+            self.was_rebuilt |= action == Action::Rebuild;
             role = requested;
         }
         self.handovers += u32::from((own.role.phase, role.phase) == (HandedOver, Standby));
+        self.rebuilds += u32::from((own.role.phase, role.phase) == (Rebuilding, Standby));
         (own.role.phase, own.role.epoch, own.role.handover) = (role.phase, role.epoch, role.handover);
     }
 
     fn check(&self) -> Result<(), TestCaseError> {
+        let [east, west] = &self.regions;
+        let is_whole = |region: &Region| region.databases.iter().all(|it| !it.is_deleted);
+        prop_assert!(is_whole(east) || is_whole(west), "both regions have deleted a database");
         if self.was_forced {
             return Ok(());
         }
-        let [east, west] = &self.regions;
         prop_assert!(
             !(east.has_services && west.has_services),
             "both regions serve customers"
         );
         prop_assert!(
-            !self.phases().contains(&Fenced),
+            self.was_rebuilt || !self.phases().contains(&Fenced),
             "a region was fenced without a failover"
         );
         for region in self.regions.iter().filter(|it| it.has_services) {
@@ -291,7 +331,7 @@ fn after_any_failovers_one_region_serves_and_the_other_is_its_standby_or_fenced(
     let fenced = Cell::new(0);
     let has_one_writer =
         |world: &World| matches!(world.phases(), [Active, Standby | Fenced] | [Standby | Fenced, Active]);
-    run(&Action::ALL, |world| {
+    run(&[Action::Evacuate, Action::Cancel, Action::Failover], |world| {
         fenced.set(fenced.get() + u32::from(world.phases().contains(&Fenced)));
         // A person decides between equal claims, and between two fenced regions.
         if !has_one_writer(world) {
@@ -310,4 +350,35 @@ fn after_any_failovers_one_region_serves_and_the_other_is_its_standby_or_fenced(
         Ok(())
     });
     assert!(fenced.get() > 50, "only {} regions were fenced", fenced.get());
+}
+
+#[test]
+fn whatever_is_requested_one_region_keeps_its_data_and_a_person_can_restore_the_standby() {
+    let rebuilds = Cell::new(0);
+    run(&Action::ALL, |world| {
+        let is_redundant = |world: &World| matches!(world.phases(), [Active, Standby] | [Standby, Active]);
+        if !is_redundant(world) {
+            let rank = |it: &Region| {
+                (
+                    it.databases.iter().all(|it| !it.is_deleted),
+                    it.role.phase != Rebuilding,
+                    it.role.epoch,
+                )
+            };
+            let kept = usize::from(rank(&world.regions[1]) > rank(&world.regions[0]));
+            for (side, action) in [
+                (kept, Action::Cancel),
+                (kept, Action::Failover),
+                (1 - kept, Action::Rebuild),
+            ] {
+                world.step(side, Step::Request(action));
+                world.settle()?;
+            }
+        }
+        prop_assert!(is_redundant(world), "{:?}", world.phases());
+        prop_assert_eq!(&world.regions[0].databases[1].log, &world.regions[1].databases[1].log);
+        rebuilds.set(rebuilds.get() + world.rebuilds);
+        Ok(())
+    });
+    assert!(rebuilds.get() > 100, "only {} rebuilds ended", rebuilds.get());
 }

@@ -19,7 +19,7 @@ impl Site {
     }
 
     /// East is the writer of epoch 4, and all its shards are in sync.
-    fn protected(name: &str) -> Self {
+    pub(super) fn protected(name: &str) -> Self {
         let (own, other) = if name == "east" {
             (Active, Standby)
         } else {
@@ -68,7 +68,7 @@ impl Site {
         }
     }
 
-    fn ruling(&mut self) -> &mut Ruling {
+    pub(super) fn ruling(&mut self) -> &mut Ruling {
         self.view()
             .witness
             .as_mut()

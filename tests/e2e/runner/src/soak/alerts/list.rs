@@ -81,6 +81,7 @@ pub const GROUPS: &[&[Rehearsal]] = &[
     &[loaded("ShopReconciliationViolation").about("invariant", "order_settled")],
     &[idle("ShopManagedElsewhere")],
     &[idle("ShopNotRecoverable")],
+    &[idle("ShopRegionUnprotected")],
     &[idle("ShopMoveStuck").about("database", "payments")],
     &[
         idle("ShopDrillFailed").about("drill", "strict"),
