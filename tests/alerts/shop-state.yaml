@@ -145,7 +145,7 @@ tests:
           - exp_labels: {namespace: shops, shop: active, severity: warning}
             exp_annotations:
               summary: shops/active is not protected against the loss of its region
-              description: Losing the active region now could lose acknowledged orders, or require a restore.
+              description: Customers may not be affected yet, but losing the active region now could lose acknowledged orders.
               dashboard_url: http://localhost:3000/d/shop-regions?var-namespace=shops&var-shop=active
               runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopRegionUnprotected.md
       - {eval_time: 45m, alertname: ShopRegionUnprotected}

@@ -577,7 +577,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.namespace }}/{{ $labels.shop }} is not protected against the loss of its region"
-          description: Losing the active region now could lose acknowledged orders, or require a restore.
+          description: Customers may not be affected yet, but losing the active region now could lose acknowledged orders.
           dashboard_url: >-
             http://localhost:3000/d/shop-regions?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
           runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopRegionUnprotected.md

@@ -1,4 +1,5 @@
 # The shop gains a standby region whose address does not exist.
+# shellcheck shell=bash
 secret=$SHOP-rehearsed-link folder=$(mktemp -d)
 defer rm -r "$folder"
 openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -noenc -days 1 -subj /CN=east \
