@@ -18,9 +18,9 @@ const PORTS: [&str; 3] = ["admin", "patroni", "metrics"];
 /// What the kubelet exports, not the shop.
 const KUBELET: &str = "kubelet_volume_stats_";
 /// The scraper makes the first. The others appear with what they count: the demo is not managed elsewhere, its drill
-/// is suspended, it has no rate limit, Stripe, Kafka or backups, nothing has moved or is degraded, and `observability` has
-/// a client leave.
-const NOT_ALWAYS_EXPORTED: [&str; 19] = [
+/// is suspended, it has no rate limit, Stripe, Kafka, backups or second region, nothing has moved or is degraded, and
+/// `observability` has a client leave.
+const NOT_ALWAYS_EXPORTED: [&str; 21] = [
     "shop_payment_provider_key_refused",
     "shop_payment_provider_key_mismatch",
     "shop_payments_shed_total",
@@ -31,6 +31,8 @@ const NOT_ALWAYS_EXPORTED: [&str; 19] = [
     "shop_searches_total",
     "shop_backup_state",
     "shop_move_stuck",
+    "shop_region_peer_reachable",
+    "shop_region_phase",
     "up",
     "shop_drill_passed",
     "shop_drill_due_timestamp_seconds",
@@ -265,7 +267,7 @@ async fn every_metric_that_an_alert_names_is_exported() {
 /// Of our own metrics: their values are fixed words, or grow with the spec alone. Whoever adds one has checked that.
 const BOUNDED_LABELS: &str = "age answer bound cache component condition consumer container currency database destination difference drill from \
     http_request_method http_response_status_code http_route invariant item kind le member method namespace operation \
-    outbox outcome part partition persistentvolumeclaim pod queue reason resource service shard shop signal state status step task tier topic";
+    outbox outcome part partition persistentvolumeclaim phase pod queue reason resource service shard shop shop_region signal state status step task tier topic";
 
 /// Whatever there is any number of has a UUID, a trace id or a mail address, or a label that nobody has vouched for.
 fn has_unbounded_label(line: &str) -> bool {
