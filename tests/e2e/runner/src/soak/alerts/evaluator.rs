@@ -68,10 +68,15 @@ impl Evaluator {
         })
     }
 
-    /// Alertmanager has an alert with these labels from every rule. Returns the labels of one.
+    /// Alertmanager has an alert with these labels from every rule that can have them. Returns the labels of one.
     pub fn fires(&self, about: &Labels) -> Result<Labels> {
         let mut alerts = self.in_alertmanager(about)?;
-        for variant in &self.variants {
+        let differs = |variant: &Labels| {
+            about
+                .iter()
+                .any(|(name, value)| variant.get(name).is_some_and(|it| it != value))
+        };
+        for variant in self.variants.iter().filter(|it| !differs(it)) {
             let fires = alerts.iter().any(|alert| has(alert, variant));
             ensure!(fires, "Alertmanager has none with {variant:?} and {about:?}");
         }

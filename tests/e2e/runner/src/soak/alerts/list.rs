@@ -81,7 +81,8 @@ pub const GROUPS: &[&[Rehearsal]] = &[
     &[loaded("ShopReconciliationViolation").about("invariant", "order_settled")],
     &[idle("ShopManagedElsewhere")],
     &[idle("ShopNotRecoverable")],
-    &[idle("ShopRegionUnprotected")],
+    // The critical rule needs a standby region.
+    &[idle("ShopRegionUnprotected").about("severity", "warning")],
     &[idle("ShopMoveStuck").about("database", "payments")],
     &[
         idle("ShopDrillFailed").about("drill", "strict"),
