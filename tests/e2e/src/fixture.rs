@@ -17,6 +17,7 @@ use futures::FutureExt;
 use serde_json::{Value, json};
 use tokio::sync::{Mutex, RwLock, RwLockReadGuard, RwLockWriteGuard, Semaphore, SemaphorePermit};
 
+use crate::placement::Spreader;
 use crate::spec::merge;
 use crate::waiting::within;
 use crate::{Cluster, Shop, TIMEOUT, eventually};
@@ -245,8 +246,9 @@ impl Fixture {
 async fn settle(shop: &Shop) {
     let unsettled = UNSETTLED.swap(true, Ordering::Relaxed);
     let limit = if unsettled { SHORT_TIMEOUT } else { TIMEOUT };
+    let spreader = Spreader::default();
     eventually(limit, "the demo shop is Ready and settled", || async {
-        shop.is_settled().await?;
+        spreader.check(shop, &shop.is_settled().await?).await?;
         // The status lags behind the pods that the previous test replaced.
         for pod in shop.pods("").await? {
             let phase = pod.status.as_ref().and_then(|status| status.phase.as_deref());

@@ -21,6 +21,7 @@ pub mod merchant;
 pub mod node;
 pub mod open_loop;
 pub mod operator;
+mod placement;
 pub mod pod;
 pub mod postgres;
 pub mod rabbitmq;

@@ -43,6 +43,8 @@ pub async fn run(shop: &Shop, pod: &str, command: &[&str]) -> Result<()> {
         None => None,
     };
     let succeeded = status.as_ref().and_then(|status| status.status.as_deref()) == Some("Success");
-    ensure!(succeeded, "{command:?} in {pod}: {status:?} {errors}");
+    let message = status.and_then(|status| status.message);
+    let message = message.as_deref().unwrap_or("no exit status");
+    ensure!(succeeded, "{command:?} in {pod}: {message}: {errors}");
     Ok(())
 }

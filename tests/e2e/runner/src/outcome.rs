@@ -14,9 +14,9 @@ pub struct Outcome {
 }
 
 /// Of each failed test's words, and of all together.
-const LINES_OF_ONE: usize = 8;
+const LINES_OF_ONE: usize = 20;
 const LINES_OF_ALL: usize = 40;
-const COLUMNS: usize = 240;
+const COLUMNS: usize = 900;
 
 pub fn read(log: &str, success: bool) -> Outcome {
     let mut outcome = Outcome::default();

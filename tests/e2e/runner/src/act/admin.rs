@@ -1,6 +1,7 @@
 //! Who carries out acts: kubectl in the demo shop's namespace, random choices, and patience. Whatever came of an
 //! act, the shop has its spec back afterwards, and every node takes pods.
 
+use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result, bail, ensure};
@@ -80,6 +81,24 @@ impl<'a> Admin<'a> {
             Some(why) => bail!(why),
             None => Ok(()),
         })
+    }
+
+    /// After a drain or a replacement, all pods of a Deployment may be on one node, and the shop is then not redundant.
+    /// This restarts each Deployment that the status names, and waits until the shop has settled.
+    pub fn spread_pods(&self) -> Result<()> {
+        let message = "jsonpath={.status.conditions[?(@.reason=='PodsOnOneNode')].message}";
+        let mut restarted = BTreeSet::new();
+        // It names one Deployment at a time.
+        self.until("its pods are on several nodes", || {
+            let advice = self.run(&["get", "shop", NAME, "-o", message])?;
+            let named = advice.split(' ').find(|word| word.starts_with("deployment/"));
+            if let Some(deployment) = named.filter(|name| restarted.insert((*name).to_owned())) {
+                self.run(&["rollout", "restart", deployment])?;
+            }
+            ensure!(advice.is_empty(), advice);
+            Ok(())
+        })?;
+        self.wait_until_settled()
     }
 
     pub fn shop(&self) -> Result<Value> {

@@ -136,6 +136,7 @@ fn drill(round: &Round<'_>, case: &Case) -> Result<Value> {
     (spec["target"]["action"], spec["target"]["component"]) = (json!(case.action), json!(component));
     spec["ordersPerSecond"] = json!(1);
     admin.wait_until_settled()?;
+    admin.spread_pods()?;
     let before = case
         .before
         .map(|fault| Injected::new(round.place, fault, &[], &round.log))

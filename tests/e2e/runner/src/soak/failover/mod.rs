@@ -7,7 +7,6 @@ mod kinds;
 mod table;
 mod writers;
 
-use std::collections::BTreeSet;
 use std::thread::sleep;
 use std::time::{Duration, Instant};
 
@@ -228,7 +227,7 @@ impl<'a> Target<'a> {
         };
         target
             .wait_until_whole()
-            .and_then(|()| target.spread_pods())
+            .and_then(|()| target.admin.spread_pods())
             .context("the shop is not well to begin with")?;
         target.members = target.pods("")?;
         target.poolers = target.pods("-pooler")?;
@@ -269,23 +268,6 @@ impl<'a> Target<'a> {
                 Ok(())
             },
         )?;
-        self.admin.wait_until_settled()
-    }
-
-    /// After a drain all pods of a service may be on one node. The shop says so, and promises nothing about that node.
-    fn spread_pods(&self) -> Result<()> {
-        let message = "jsonpath={.status.conditions[?(@.reason=='PodsOnOneNode')].message}";
-        let mut restarted = BTreeSet::new();
-        // It names one Deployment at a time.
-        self.admin.until("its pods are on several nodes", || {
-            let advice = self.admin.run(&["get", "shop", NAME, "-o", message])?;
-            let named = advice.split(' ').find(|word| word.starts_with("deployment/"));
-            if let Some(deployment) = named.filter(|name| restarted.insert((*name).to_owned())) {
-                self.admin.run(&["rollout", "restart", deployment])?;
-            }
-            ensure!(advice.is_empty(), advice);
-            Ok(())
-        })?;
         self.admin.wait_until_settled()
     }
 
