@@ -179,11 +179,44 @@ pub fn stateless(seen: &Observed, component: &str, name: &str, object: &str, wan
         let message = format!("{object}: its new pods do not become ready, so the old pods keep running");
         return health(State::Degraded, message);
     }
-    match status.and_then(|status| u32::try_from(status.updated_replicas?).ok()) {
-        Some(updated) if updated < wanted && pods.len() as u64 > u64::from(updated) => {
-            let message = format!("{object}: {updated} of {wanted} {ROLLS_OUT}");
-            health(State::Degraded, message)
+    match status.and_then(|status| replaced(status, pods.len(), wanted)) {
+        Some(replaced) => health(State::Degraded, format!("{object}: {replaced} of {wanted} {ROLLS_OUT}")),
+        None => health(State::Ready, String::new()),
+    }
+}
+
+/// How many pods a rollout has replaced, or `None` if it has ended. Kubernetes counts a new pod as updated before it is
+/// ready, so the last one has replaced nothing for as long as an old pod remains.
+fn replaced(status: &DeploymentStatus, pods: usize, wanted: u32) -> Option<u32> {
+    let [all, updated] = [status.replicas, status.updated_replicas].map(|count| count.map(i32::unsigned_abs));
+    let old = all.unwrap_or(0).saturating_sub(updated.unwrap_or(0));
+    match updated {
+        _ if old > 0 => Some(wanted.saturating_sub(old)),
+        Some(updated) if updated < wanted && pods > updated as usize => Some(updated),
+        Some(_) | None => None,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_rollout_lasts_until_the_last_old_pod_is_gone() {
+        // Kubernetes omits a count of zero.
+        for (replicas, updated_replicas, wanted, expected) in [
+            (1, None, 1, Some(0)),
+            (2, Some(1), 1, Some(0)),
+            (1, Some(1), 1, None),
+            (3, Some(2), 2, Some(1)),
+            (3, Some(3), 2, None),
+        ] {
+            let status = DeploymentStatus {
+                replicas: Some(replicas),
+                updated_replicas,
+                ..DeploymentStatus::default()
+            };
+            assert_eq!(replaced(&status, replicas as usize, wanted), expected, "{status:?}");
         }
-        Some(_) | None => health(State::Ready, String::new()),
     }
 }

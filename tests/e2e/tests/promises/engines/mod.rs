@@ -13,6 +13,7 @@ use kube::ResourceExt;
 use serde_json::{Value, json};
 use shop_api::condition::DEGRADED;
 use shop_api::status::ComponentState;
+use shop_contract::env::{KAFKA_ADDRESSES, SEARCH_URL};
 use shop_e2e::customers::under_load;
 use shop_e2e::fixture::minutes;
 use shop_e2e::spec::merge;
@@ -26,6 +27,21 @@ fn spec() -> Value {
     let small = json!({"requests": {"cpu": "100m"}});
     let subscribers = json!([{"name": "erp", "topics": ["shop.orders"]}]);
     json!({"services": null, "kafka": {"resources": small, "subscribers": subscribers}, "opensearch": {"resources": small}})
+}
+
+/// A shop settles before its Deployments have rolled out, and a pod that knows no engine reports no degradation.
+async fn services_use_both(shop: &Shop) -> anyhow::Result<()> {
+    let pods = shop.pods("app.kubernetes.io/name in (all-in-one, product)").await?;
+    for pod in pods.iter().filter(|pod| pod.metadata.deletion_timestamp.is_none()) {
+        let variables = pod.spec.as_ref().and_then(|spec| spec.containers[0].env.as_ref());
+        let has = |name| variables.is_some_and(|all| all.iter().any(|it| it.name == name));
+        ensure!(
+            has(SEARCH_URL) && has(KAFKA_ADDRESSES),
+            "{} is an old pod",
+            pod.name_any()
+        );
+    }
+    Ok(())
 }
 
 /// With so many pods each, none of which is among the `former` uids.
@@ -43,6 +59,7 @@ async fn are_well(shop: &Shop, after: &str, nodes: usize, former: &[String]) {
             let told = status.components.iter().find(|it| it.name == name).context(name)?;
             ensure!(told.state == ComponentState::Ready, "{told:?}");
         }
+        services_use_both(shop).await?;
         ensure!(search::is_answered_by_engine(shop).await?, "PostgreSQL answers");
         Ok(())
     })
