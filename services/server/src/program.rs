@@ -9,7 +9,7 @@ use shop_contract::event::QUEUES;
 use shop_inventory::job::seed::{seed_catalogue, set_products};
 use shop_kit_events::Broker;
 use shop_kit_events::dead_letters::{self, DeadLetters};
-use shop_kit_postgres::{DatabaseSettings, OrdersSettings};
+use shop_kit_postgres::{Batches, DatabaseSettings, OrdersSettings};
 use shop_kit_process::{Process, ProcessSettings, finish, logs, settings};
 use shop_reconciliation::check::Limits;
 use shop_reconciliation::config::WorkConfig;
@@ -285,8 +285,9 @@ async fn fill(seed: Seed) -> anyhow::Result<()> {
     let (own, storage) = settings(shop_inventory::config::Storage::read)?;
     logs(&own)?;
     let databases = storage.open();
+    let progress = Batches::of_at_most(1).run(|_| databases.read_progress()).await?;
     anyhow::ensure!(
-        storage.shards.is_some() || databases.read_progress().await?.is_none(),
+        storage.shards.is_some() || progress.is_none(),
         "this shop's stock is stored in the database inventory: run the command in a pod of inventory"
     );
     if seed.product.is_empty() {

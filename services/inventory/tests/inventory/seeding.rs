@@ -48,3 +48,20 @@ async fn named_products_are_set_and_only_published_ones_are_seeded() {
     );
     check(&shop.pool).await;
 }
+
+#[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
+async fn a_database_without_time_for_a_whole_batch_gets_smaller_ones() {
+    let shop = Shop::start().await;
+    for statement in [
+        "create function too_slow() returns trigger language plpgsql as $$ begin \
+             if (select count(*) from written) > 1500 then raise query_canceled; end if; return null; end $$",
+        "create trigger too_slow after insert on stock_movements referencing new table as written \
+         for each statement execute function too_slow()",
+        "insert into products (published) select true from generate_series(1, 2000)",
+    ] {
+        shop.pool.execute(sqlx::query(statement)).await.unwrap();
+    }
+    assert_eq!(seed_catalogue(&shop.route().await, 10).await.unwrap(), 2_000);
+    assert_eq!(shop.count("select sum(on_hand) from stock_slots").await, 20_000);
+}

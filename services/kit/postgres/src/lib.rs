@@ -4,6 +4,7 @@
 
 mod acquire_timeout;
 mod barrier;
+mod batches;
 mod connections;
 mod database;
 pub mod embedded;
@@ -27,6 +28,7 @@ mod spare;
 mod time;
 mod transaction;
 
+pub use batches::Batches;
 pub use error::{ShardsError, StoreError, Unanswered};
 pub use former::erase_in_former_schemas;
 pub use migrate::{migrate, migrate_remaining, migrate_shards};

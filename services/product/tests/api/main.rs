@@ -20,6 +20,7 @@ mod retention;
 mod roles;
 mod saved_files;
 mod search;
+mod seeding;
 mod slow_searches;
 mod standby_prices;
 mod stock_availability;

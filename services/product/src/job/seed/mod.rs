@@ -8,23 +8,27 @@ use crate::store::{category, product};
 use kinds::{BRANDS, COLOURS, DEPARTMENTS, KINDS, Kind, QUALITIES, SERIES};
 use shop_contract::api::product::CatalogProduct;
 use shop_contract::seed::product_id;
-use shop_kit_postgres::{Pool, StoreError};
+use shop_kit_postgres::{Batches, Pool, StoreError};
 use std::collections::BTreeMap;
 
-/// Products added by one statement.
+/// The most products that one statement adds.
 const BATCH: u32 = 500;
 
 /// Returns how many were new.
 pub async fn seed(pool: &Pool, count: u32) -> Result<u64, StoreError> {
     let mut categories: Vec<_> = DEPARTMENTS.iter().map(|(slug, name)| (*slug, *name, None)).collect();
     categories.extend(KINDS.iter().map(|kind| (kind.slug, kind.plural, Some(kind.department))));
-    category::insert(pool, &categories).await?;
-    let (mut added, mut next) = (0, 0);
+    let mut batches = Batches::of_at_most(BATCH);
+    batches.run(|_| category::insert(pool, &categories)).await?;
+    let (mut added, mut next) = (0, 0_u32);
     while next < count {
-        let end = count.min(next.saturating_add(BATCH));
-        let products = Vec::from_iter((next..end).map(product));
-        added += product::insert_many(pool, &products).await?;
-        next = end;
+        let insert = |size| async move {
+            let end = count.min(next.saturating_add(size));
+            let products = Vec::from_iter((next..end).map(product));
+            Ok((product::insert_many(pool, &products).await?, end))
+        };
+        let (new, end) = batches.run(insert).await?;
+        (added, next) = (added + new, end);
     }
     Ok(added)
 }
