@@ -2,10 +2,12 @@
 
 mod by_shop;
 mod figures;
+mod region;
 
 use by_shop::ByShop;
 use figures::{BACKUP_FIGURES, DRILL_FIGURES, MOVE_FIGURES, seconds};
 use prometheus::{CounterVec, HistogramOpts, HistogramVec, IntGauge, Opts, Registry, TextEncoder};
+use region::Region;
 use shop_api::ShopDeploymentStatus;
 use shop_api::status::ComponentStatus;
 use shop_plan::capacity::Capacity;
@@ -33,9 +35,7 @@ pub struct Metrics {
     pub synthetic_orders: ByShop,
     pub synthetic_order_seconds: ByShop,
     replication_lag_bytes: ByShop,
-    region_phase: ByShop,
-    region_peer: ByShop,
-    region_lag_bytes: ByShop,
+    pub region: Region,
     /// In the order of [`DRILL_FIGURES`].
     drills: Vec<ByShop>,
     /// In that of [`BACKUP_FIGURES`].
@@ -144,22 +144,7 @@ impl Metrics {
                 "How far a standby is behind its primary; absent while that is unknown.",
                 &["member"],
             )?,
-            region_phase: ByShop::new(
-                "shop_region_phase",
-                "Always 1 for a shop with two regions; the labels hold the name and the role of this region.",
-                &["shop_region", "phase"],
-            )?,
-            region_peer: ByShop::new(
-                "shop_region_peer_reachable",
-                "1 when the other region answers through the link, 0 when it does not.",
-                &[],
-            )?,
-            region_lag_bytes: ByShop::new(
-                "shop_region_lag_bytes",
-                "WAL of a shard that the standby region lacks; absent while the shard is not streaming. In the active \
-                 region, this is the data that an asynchronous failover would lose.",
-                &["part"],
-            )?,
+            region: Region::new()?,
             drills: DRILL_FIGURES
                 .iter()
                 .map(|(name, help, _)| ByShop::new(name, help, &["drill"]))
@@ -244,9 +229,6 @@ impl Metrics {
             &self.shop_managed_elsewhere,
             &self.synthetic_order_seconds,
             &self.replication_lag_bytes,
-            &self.region_phase,
-            &self.region_peer,
-            &self.region_lag_bytes,
             &self.autoscaler_pods,
             &self.capacity_needed,
             &self.connection_budget,
@@ -257,6 +239,7 @@ impl Metrics {
             &self.backup_state,
         ];
         all.into_iter()
+            .chain(self.region.all())
             .chain(&self.drills)
             .chain(&self.backups)
             .chain(&self.moves)
@@ -291,12 +274,7 @@ impl Metrics {
         }
         let recoverable = status.condition(shop_api::condition::RECOVERABLE);
         self.backup_state.set(shop, recoverable.map(|it| ([&*it.reason], 1.0)));
-        let region = status.region.as_ref();
-        let role = region.map(|it| (&*it.name, format!("{:?}", it.phase)));
-        self.region_phase
-            .set(shop, role.iter().map(|(name, phase)| ([*name, phase], 1.0)));
-        self.region_peer
-            .set(shop, region.map(|it| ([], it.peer.is_some().into())));
+        self.region.status(shop, status.region.as_ref());
         let states = Vec::from_iter(status.components.iter().map(state_labels));
         let states = states
             .iter()
@@ -351,12 +329,6 @@ impl Metrics {
     pub fn replication_lag(&self, namespace: &str, shop: &str, standbys: &BTreeMap<&str, u64>) {
         let series = standbys.iter().map(|(member, bytes)| ([*member], *bytes as f64));
         self.replication_lag_bytes.set([namespace, shop], series);
-    }
-
-    /// How many bytes of WAL the standby region lacks, by shard. A shard that is not named has no series any more.
-    pub fn region_lag(&self, namespace: &str, shop: &str, shards: &BTreeMap<&str, u64>) {
-        let series = shards.iter().map(|(label, bytes)| ([*label], *bytes as f64));
-        self.region_lag_bytes.set([namespace, shop], series);
     }
 
     /// Figures of a shop that is gone are gone too.

@@ -5,7 +5,7 @@
 
 use super::connections::Kept;
 use super::external::UserSecrets;
-use super::secrets;
+use super::{lag, secrets};
 use crate::cache::ShopKey;
 use crate::context::Context;
 use crate::memory::{self, Datastores, Shared};
@@ -185,8 +185,13 @@ pub async fn poll(context: &Context, key: &ShopKey, memory: &Shared) -> Option<D
             (Seen::Unknown(bug.to_owned()), BTreeMap::new())
         }
     };
-    context.metrics.replication_lag(&key.namespace, &key.name, &lag(&now));
-    context.metrics.region_lag(&key.namespace, &key.name, &region_lag(&now));
+    context
+        .metrics
+        .replication_lag(&key.namespace, &key.name, &lag::of_standbys(&now));
+    context
+        .metrics
+        .region
+        .lag(&key.namespace, &key.name, &lag::of_region(&now));
     let mut memory = memory.lock();
     let changed = differs(&memory.polling.thresholds, &memory.datastores, &now);
     let polling = &mut memory.polling;
@@ -291,69 +296,10 @@ fn differs(thresholds: &Thresholds, before: &Datastores, now: &Datastores) -> bo
     !before.keys().eq(now.keys()) || before.values().zip(now.values()).any(view_differs)
 }
 
-/// Of a datastore that did not answer, nothing is known.
-fn lag(datastores: &Datastores) -> BTreeMap<&str, u64> {
-    let views = datastores.known().into_iter().flat_map(BTreeMap::values);
-    views.filter_map(Seen::known).flat_map(View::lag).collect()
-}
-
-fn region_lag(datastores: &Datastores) -> BTreeMap<&str, u64> {
-    let views = datastores.known().into_iter().flat_map(BTreeMap::values);
-    let leaders = views.filter_map(|it| it.known()?.region()).flat_map(|it| &it.leaders);
-    leaders
-        .filter_map(|(label, it)| Some((label.as_str(), it.lag_bytes?)))
-        .collect()
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
-    use shop_plan::component::postgres;
-
-    fn standby(lag: u64, role: &str) -> Datastores {
-        let mut view = postgres::View::healthy("demo-orders-0", 2, 0);
-        view.members[1].lag_bytes = Some(lag);
-        view.members[1].role = role.into();
-        Seen::Known([("demo-orders-0".to_owned(), Seen::Known(View::Postgres(view)))].into())
-    }
-
-    #[test]
-    fn only_a_known_lag_of_a_standby_is_a_figure() {
-        assert_eq!(
-            lag(&standby(4096, "replica")),
-            BTreeMap::from([("demo-orders-0-1", 4096)])
-        );
-        let mut view = postgres::View::healthy("demo-orders-0", 2, 0);
-        view.members[1].lag_bytes = None;
-        let mut without_primary = postgres::View::healthy("demo-orders-1", 2, 0);
-        without_primary.members.remove(0);
-        let silent = Seen::Unknown("no answer within 10 s".to_owned());
-        let datastores = [
-            ("demo-orders-0", Seen::Known(View::Postgres(view))),
-            ("demo-orders-1", Seen::Known(View::Postgres(without_primary))),
-            ("demo-catalog-0", silent),
-        ];
-        let datastores = datastores.map(|(name, view)| (name.to_owned(), view));
-        assert_eq!(lag(&Seen::Known(datastores.into())), BTreeMap::new());
-    }
-
-    #[test]
-    fn only_a_streaming_shard_has_a_lag_between_the_regions() {
-        let leader = |lag_bytes| shop_plan::datastore::region::Leader {
-            lag_bytes,
-            ..Default::default()
-        };
-        let view = shop_plan::datastore::region::View {
-            peer: Err("no route".into()),
-            leaders: [("orders-0".into(), leader(Some(7))), ("orders-1".into(), leader(None))].into(),
-            witness: None,
-        };
-        let datastores = [("demo-region-link".to_owned(), Seen::Known(View::Region(view.into())))];
-        assert_eq!(
-            region_lag(&Seen::Known(datastores.into())),
-            BTreeMap::from([("orders-0", 7)])
-        );
-    }
+    use crate::observe::lag::tests::standby;
 
     /// An unhealthy shop whose last poll lies in the future, so that no time has passed since.
     fn just_polled() -> memory::Shop {

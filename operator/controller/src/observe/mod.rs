@@ -7,6 +7,7 @@ pub mod contested;
 pub mod datastores;
 pub mod deleted_nodes;
 pub mod external;
+mod lag;
 pub mod refusals;
 pub mod secrets;
 pub mod zones;
