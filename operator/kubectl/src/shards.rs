@@ -61,7 +61,7 @@ pub async fn show(shop: &Shop, arguments: &Arguments) -> Result<String> {
         shards.retain(|shard| shard.name == name);
     }
     Ok(arguments.format.print(&shards, |screen| {
-        let rows = Vec::from_iter(shards.iter().flat_map(rows));
+        let rows = Vec::from_iter(shards.iter().flat_map(|shard| rows(shard, shop.is_standby())));
         screen.table(["shard", "member", "role", "state", "node", "lag"], &rows);
         // The leaders of a standby region have no commits that a synchronous standby would have to confirm.
         let is_active = shop
@@ -92,13 +92,17 @@ pub async fn show(shop: &Shop, arguments: &Arguments) -> Result<String> {
     }))
 }
 
-fn rows(shard: &Shard) -> impl Iterator<Item = [String; 6]> {
-    shard.members.iter().map(|member| {
+fn rows(shard: &Shard, is_standby_region: bool) -> impl Iterator<Item = [String; 6]> {
+    shard.members.iter().map(move |member| {
+        let role = match member.role {
+            Role::Primary if is_standby_region => "standby-leader".into(),
+            role => format!("{role:?}").to_lowercase(),
+        };
         let lag = member.lag_bytes.map(|bytes| format!("{} MiB", bytes >> 20));
         [
             shard.name.clone(),
             member.pod.clone(),
-            format!("{:?}", member.role).to_lowercase(),
+            role,
             member.state.clone(),
             member.node.clone().unwrap_or_else(|| "-".into()),
             lag.unwrap_or_else(|| "-".into()),
@@ -155,8 +159,12 @@ pub mod tests {
     #[test]
     fn the_primary_is_who_has_the_lock_whatever_pods_last_said() {
         let shard = orders(&[false, true, true], "1", "2", &json!({}));
-        let rows = Vec::from_iter(rows(&shard).map(|row| row[2..4].join(" ")));
-        assert_eq!(rows, ["standby not ready", "primary running", "synchronous running"]);
+        let roles = |is_standby| Vec::from_iter(rows(&shard, is_standby).map(|row| row[2..4].join(" ")));
+        assert_eq!(
+            roles(false),
+            ["standby not ready", "primary running", "synchronous running"]
+        );
+        assert_eq!(roles(true)[1], "standby-leader running");
         assert_eq!(shard.members[2].lag_bytes, Some(1));
     }
 
