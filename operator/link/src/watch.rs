@@ -9,9 +9,9 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 use tokio::time::{Interval, MissedTickBehavior, interval};
 
-const CALL_INTERVAL: Duration = Duration::from_secs(1);
-const CALL_LIMIT: Duration = Duration::from_secs(3);
-const GUARD_INTERVAL: Duration = Duration::from_millis(500);
+pub const CALL_INTERVAL: Duration = Duration::from_secs(1);
+pub const CALL_LIMIT: Duration = Duration::from_secs(3);
+pub const GUARD_INTERVAL: Duration = Duration::from_millis(500);
 
 #[derive(Default)]
 pub struct Watch(Mutex<Latest>);
@@ -24,7 +24,7 @@ struct Latest {
     reading: Option<Reading>,
 }
 
-fn ticks(period: Duration) -> Interval {
+pub fn ticks(period: Duration) -> Interval {
     let mut ticks = interval(period);
     ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
     ticks

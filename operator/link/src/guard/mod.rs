@@ -118,6 +118,9 @@ impl Guard {
         if !written.context("no answer to a write in time")?? {
             return Ok(found);
         }
+        for (shard, reason) in found.iter().flat_map(|before| facts.given_up(before, &next)) {
+            tracing::warn!(shard, reason, "the witness no longer records the shard as protected");
+        }
         if found.is_none_or(|it| it.epoch != next.epoch) {
             tracing::warn!(epoch = next.epoch, "the witness has recorded this region as the writer");
         }

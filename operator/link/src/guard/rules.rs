@@ -72,6 +72,21 @@ impl Facts<'_> {
         (self.is_writer() && wanted.supersedes(current)).then_some(wanted)
     }
 
+    /// The shards that wait for a standby in one ruling and commit alone in the next, each with the reason.
+    pub fn given_up<'r>(&self, before: &'r Ruling, next: &Ruling) -> Vec<(&'r str, &'static str)> {
+        let waits = |ruling: &Ruling, label: &str| ruling.shards.get(label).is_some_and(|it| it.standby.is_some());
+        let reason = |label: &str| match self.leaders.get(label) {
+            _ if next.epoch != before.epoch => "this region has become the writer",
+            _ if !self.is_writer() || self.lacks_barrier() => "the services of one region do not use the barrier",
+            _ if self.peer.silence >= PEER_SILENCE => "the link of the standby region does not answer",
+            Some(Leader::Primary(pace)) if pace.is_stalled() => "its standby has stopped confirming commits",
+            _ => "the witness has a ruling that is out of date",
+        };
+        let labels = before.shards.keys().map(String::as_str);
+        let alone = labels.filter(|label| waits(before, label) && !waits(next, label));
+        alone.map(|label| (label, reason(label))).collect()
+    }
+
     fn is_writer(&self) -> bool {
         matches!(self.own.phase, Active | Stopping | Demoting | Promoting)
     }

@@ -251,3 +251,34 @@ fn only_an_automatic_takeover_names_the_members_that_have_every_commit() {
     let forced = forced.next().unwrap();
     assert_eq!((forced.epoch, forced.successors.len()), (5, 0));
 }
+
+#[test]
+fn a_shard_that_is_given_up_is_reported_with_the_reason() {
+    let reading = Primary {
+        setting: waiting(),
+        flushed: 9,
+        ..Primary::default()
+    };
+    let stalled = Pace::after(Some(Pace::after(None, reading.clone(), Duration::ZERO)), reading, STALL);
+    let stalled = [(SHARD.into(), Leader::Primary(stalled))].into();
+    for (scene, expected) in [
+        (Scene::in_east().with(|it| it.leaders = stalled), "stopped confirming"),
+        (
+            Scene::in_east().with(|it| it.peer.silence = PEER_SILENCE),
+            "does not answer",
+        ),
+        (
+            Scene::in_east().with(|it| it.own.has_barrier = false),
+            "do not use the barrier",
+        ),
+        (Scene::in_west(), "has become the writer"),
+    ] {
+        let (facts, before) = (scene.facts(), scene.found.as_ref().unwrap());
+        let reported = facts.given_up(before, &facts.next(Some(before)).unwrap());
+        assert!(
+            matches!(reported[..], [(SHARD, reason)] if reason.contains(expected)),
+            "{reported:?}"
+        );
+        assert_eq!(facts.given_up(before, before), []);
+    }
+}
