@@ -219,6 +219,9 @@ pub fn of_path(path: &str) -> Option<&'static str> {
     if path.starts_with(crate::api::RESERVATIONS) {
         return Some(INVENTORY.name);
     }
+    if path == crate::api::REGION_HEALTH {
+        return Some(ORDER.name);
+    }
     if [crate::api::OFFERS, crate::api::REMOVED_VOUCHERS].contains(&path)
         || path.starts_with(crate::api::picture::PICTURES)
     {

@@ -1,6 +1,7 @@
 //! The routes of this service, what their handlers share, and the OpenAPI description.
 
 use crate::config::ApiConfig;
+use crate::http::region_health::{self, RegionHealth};
 use crate::http::{address, cart, change, export, fulfillment, listing, part, place, read, tax_report};
 use crate::outbox_limit::OutboxLimit;
 use crate::prices::Prices;
@@ -13,8 +14,9 @@ use crate::unpaid_limit::UnpaidLimit;
 use axum::Router;
 use axum::extract::{FromRef, Request, State};
 use axum::middleware::map_request_with_state;
+use axum::routing::get;
 use prometheus::Registry;
-use shop_contract::api::ORDERS;
+use shop_contract::api::{ORDERS, REGION_HEALTH};
 use shop_contract::policy::{EXEMPT, ORDER_POLICY, OrderPolicy};
 use shop_kit_http::SyntheticKey;
 use shop_kit_http::openapi::{Document, document};
@@ -36,6 +38,7 @@ pub struct AppState {
     pub outbox: OutboxLimit,
     pub progress: Progress,
     pub provider: Provider,
+    pub region_health: RegionHealth,
     pub verifier: Verifier,
     pub synthetic_key: SyntheticKey,
 }
@@ -60,6 +63,7 @@ impl AppState {
             outbox: OutboxLimit::default(),
             progress: Progress::new(registry)?,
             provider: config.provider,
+            region_health: RegionHealth::default(),
             verifier: config
                 .verifier
                 .clone()
@@ -72,6 +76,7 @@ impl AppState {
 pub fn router(state: AppState) -> Router {
     let (router, document) = described();
     let router = router.route_layer(map_request_with_state(state.clone(), take_policy));
+    let router = router.route(REGION_HEALTH, get(region_health::show));
     router.merge(document.routes(ORDERS)).with_state(state)
 }
 

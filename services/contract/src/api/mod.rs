@@ -39,6 +39,8 @@ pub const FOR_YOU: &str = "/api/v1/recommendations/for-you";
 pub const ANALYTICS: &str = "/api/v1/analytics";
 pub const RECONCILIATION: &str = "/api/v1/reconciliation";
 pub const JWKS: &str = "/.well-known/jwks.json";
+/// Whether this region can acknowledge orders. In a shop with one region, the gateway answers it.
+pub const REGION_HEALTH: &str = "/healthz/region";
 /// Paths below it are for calls between services; the gateway lets none of them in.
 pub const INTERNAL: &str = "/internal";
 

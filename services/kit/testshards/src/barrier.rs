@@ -7,6 +7,15 @@ use sqlx::AssertSqlSafe;
 use std::time::Duration;
 use tokio::time::{sleep, timeout};
 
+/// Makes the barrier of this database wait for a standby that never confirms anything, as in a replaced region.
+pub async fn close_barrier(pool: &Pool) -> anyhow::Result<()> {
+    set(pool, Some("region nowhere 0")).await
+}
+
+pub async fn lift_barrier(pool: &Pool) -> anyhow::Result<()> {
+    set(pool, None).await
+}
+
 async fn set(pool: &Pool, standby: Option<&str>) -> anyhow::Result<()> {
     let setting = serde_json::to_string(&Setting {
         standby: standby.map(str::to_owned),
@@ -24,7 +33,7 @@ pub async fn held_at_barrier<T>(
     work: impl Future<Output = T>,
     meanwhile: impl AsyncFnOnce(),
 ) -> anyhow::Result<T> {
-    set(pool, Some("region nowhere 0")).await?;
+    close_barrier(pool).await?;
     let since: String = sqlx::query_scalar("select now()::text").fetch_one(pool).await?;
     let polled = "select exists (select from pg_stat_activity \
                   where datname = current_database() and query = $1 and query_start > $2::timestamptz)";
@@ -47,6 +56,6 @@ pub async fn held_at_barrier<T>(
         _ = &mut work => anyhow::bail!("the work has not waited at the barrier"),
         held = timeout(TIMEOUT, Box::pin(holding)) => held??,
     }
-    let (lifted, result) = tokio::join!(set(pool, None), work);
+    let (lifted, result) = tokio::join!(lift_barrier(pool), work);
     lifted.map(|()| result)
 }

@@ -7,7 +7,7 @@ mod database;
 mod login;
 mod template;
 
-pub use barrier::held_at_barrier;
+pub use barrier::{close_barrier, held_at_barrier, lift_barrier};
 pub use database::OneDatabase;
 
 use anyhow::Context;

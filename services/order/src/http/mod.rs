@@ -10,4 +10,5 @@ pub mod listing;
 pub mod part;
 pub mod place;
 pub mod read;
+pub mod region_health;
 pub mod tax_report;

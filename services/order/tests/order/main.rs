@@ -19,6 +19,7 @@ mod parts;
 mod policies;
 mod proxy;
 mod quotes;
+mod region_health;
 mod relay;
 mod roles;
 mod rolling_update;

@@ -8,6 +8,7 @@ use serde_json::json;
 use shop_api::condition::{READY, REGION_INACTIVE, REGION_REDUNDANT, STALLED, VALID};
 use shop_api::region::RegionPhase;
 use shop_client::payment_token::PAYS;
+use shop_contract::api::REGION_HEALTH;
 use shop_e2e::catalogue::PRODUCT;
 use shop_e2e::customers::BackgroundOrders;
 use shop_e2e::fixture::alone;
@@ -56,6 +57,22 @@ async fn evacuate(from: &Shop, to: &Shop, command: &str, customer: &Customer) ->
 async fn has_order(shop: &Shop, order: Uuid) -> bool {
     let query = format!("select count(*) from orders where id = '{order}'");
     shop.plugin(&["psql", "orders-0", "--", "-qAtc", &query]).await.unwrap() == "1"
+}
+
+/// Waits until the check that DNS would make gets this status.
+async fn until_health(shop: &Shop, status: u16) {
+    let http = shop_kit_tls::plain_http_client();
+    eventually(
+        SOON,
+        format!("the health of {} is {status}", shop.namespace()),
+        || async {
+            let address = shop.gateway().await?.address;
+            let answer = http.get(format!("{address}{REGION_HEALTH}")).send().await?;
+            ensure!(answer.status() == status, "{answer:?}");
+            Ok(())
+        },
+    )
+    .await;
 }
 
 /// The members of both regions have the same names.
@@ -120,6 +137,7 @@ async fn fail_over_automatically(regions: &Regions, customer: &Customer, orders:
     orders.push(buy_in(west, customer).await);
     eprintln!("standby lost: next order after {:.1?}", begun.elapsed());
     west.until_condition(REGION_REDUNDANT, "False", &[]).await;
+    until_health(west, 200).await;
     drop(isolation);
     regions.until_redundant().await;
     orders.push(buy_in(west, customer).await);
@@ -134,6 +152,7 @@ async fn fail_over_automatically(regions: &Regions, customer: &Customer, orders:
     );
     let refusal = customer.at(&west.gateway().await.unwrap()).buy().await.unwrap_err();
     assert!(refusal.to_string().contains("503"), "{refusal}");
+    tokio::join!(until_health(west, 503), until_health(east, 200));
     drop(isolation);
     let begun = Instant::now();
     orders.extend(load.stop().await);
@@ -163,6 +182,7 @@ async fn a_shop_is_evacuated_to_its_standby_region_and_back_and_then_fails_over(
         regions.settle().await;
         assert_eq!(database_pods(east).await, pods, "a database was restarted");
         assert_only_the_local_standby_is_synchronous(east).await;
+        until_health(east, 200).await;
         west.until_condition(READY, "False", &[REGION_INACTIVE]).await;
         assert_eq!(west.pod_names(SERVICES).await, Vec::<String>::new());
         eprintln!("{}", west.plugin(&["region", "status"]).await.unwrap());

@@ -2,8 +2,8 @@
 //! as values.
 
 use super::{
-    authorization, client_address, cluster, compression, cors, edge, host, overload, pictures, rate_limit, reply,
-    route, storefront, telemetry, tls,
+    authorization, client_address, cluster, compression, cors, edge, health, host, overload, pictures, rate_limit,
+    reply, route, storefront, telemetry, tls,
 };
 use crate::component::observability::sampling;
 use crate::shop::ValidatedShop;
@@ -43,6 +43,7 @@ pub fn resources(shop: &ValidatedShop) -> Value {
         .chain(pictures::store(shop))
         .chain(storefront::cluster(shop))
         .chain(rate_limit::cluster(shop))
+        .chain(health::region_cluster(shop))
         .chain(edge::clusters(shop));
     Value::from_iter([
         ("clusters", Value::from_iter(clusters)),
@@ -130,7 +131,7 @@ fn metrics() -> Value {
     let routes = json!([
         {"match": {"path": METRICS}, "route": {"cluster": ADMIN, "prefix_rewrite": "/stats/prometheus"}},
         {"match": {"path": REPORT}, "route": {"cluster": AGENT}},
-        {"match": {"path": route::HEALTH}, "direct_response": {"status": 200}},
+        {"match": {"path": health::HEALTH}, "direct_response": {"status": 200}},
     ]);
     let mut listener = inner("metrics", SERVICE_ADMIN, None, routes);
     // Neither takes connections from the other.

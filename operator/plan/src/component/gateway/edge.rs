@@ -5,7 +5,7 @@
 use super::cluster::{self, Upstream};
 use super::config::{self, seconds};
 use super::route::{self, set_header};
-use super::{compression, reply, service_policy};
+use super::{compression, health, reply, service_policy};
 use crate::shop::{Bytes, ValidatedShop};
 use jiff::SignedDuration;
 use serde_json::{Value, json};
@@ -136,7 +136,7 @@ fn cache(shop: &ValidatedShop, upstream: &Upstream<'_>) -> Value {
         "type": "STATIC",
         "load_assignment": {"cluster_name": name, "endpoints": [varnish, origin]},
         "health_checks": [{
-            "http_health_check": {"host": "edge", "path": route::HEALTH},
+            "http_health_check": {"host": "edge", "path": health::HEALTH},
             "timeout": "2s",
             "interval": "2s",
             "no_traffic_interval": "5s",

@@ -1,7 +1,7 @@
 //! By which names the shop is called. With `spec.gateway.hostname` any other name finds nothing here but the health, by
 //! which the kubelet and load balancers ask at an address.
 
-use super::{config, route, telemetry};
+use super::{config, health, route, telemetry};
 use crate::names;
 use crate::shop::ValidatedShop;
 use serde_json::{Value, json};
@@ -12,7 +12,7 @@ pub fn route_config(shop: &ValidatedShop) -> Value {
     match &shop.gateway.hostnames[..] {
         [] => of_hosts(vec![own(shop, json!(["*"]))]),
         // What has no route is answered with 404.
-        hostnames => by_name(shop, hostnames, vec![route::health()]),
+        hostnames => by_name(shop, hostnames, health::routes(shop)),
     }
 }
 
@@ -26,7 +26,7 @@ pub fn redirecting(shop: &ValidatedShop) -> Value {
     }
     let any_body = json!({config::BUFFER: config::filter_off()});
     let redirect = json!({"match": {"prefix": "/"}, "redirect": redirect, "typed_per_filter_config": any_body});
-    by_name(shop, &[], vec![route::health(), redirect])
+    by_name(shop, &[], [health::routes(shop), vec![redirect]].concat())
 }
 
 fn own(shop: &ValidatedShop, domains: Value) -> Value {

@@ -9,6 +9,7 @@ mod config;
 mod cors;
 mod edge;
 mod fast_path;
+mod health;
 mod host;
 mod overload;
 mod pictures;

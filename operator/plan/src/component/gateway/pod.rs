@@ -1,7 +1,8 @@
 //! The pod of one Envoy, with its agent and the edge cache.
 
 use super::config::BOOTSTRAP;
-use super::{NAME, THREADS, edge, route};
+use super::health::HEALTH;
+use super::{NAME, THREADS, edge};
 use crate::capacity::ONE_THREAD;
 use crate::component::common_objects::Owner;
 use crate::component::fragment::port::ports;
@@ -110,7 +111,7 @@ pub fn workers(resources: &ResourceRequirements) -> u64 {
 
 fn container(owner: &Owner<'_>, volumes: &PodVolumes, made_for: &str) -> Container {
     let gateway = &owner.shop.gateway;
-    let health = |port| ProbeAction::Http(route::HEALTH, port);
+    let health = |port| ProbeAction::Http(HEALTH, port);
     // A listener that is replaced has each of its connections end with the next answer.
     let args = format!(
         "--concurrency {} --disable-hot-restart --drain-strategy immediate --log-level warning --file-flush-interval-msec 1000",

@@ -5,7 +5,7 @@ use super::cluster::{self, Upstream};
 use super::config::{BUFFER, seconds};
 use super::config::{filter_off, fits, not};
 use super::telemetry::{self, CHECKOUT};
-use super::{compression, edge, fast_path, pictures, rate_limit, service_policy, storefront};
+use super::{compression, edge, fast_path, health, pictures, service_policy, storefront};
 use crate::component::observability::sampling;
 use crate::shop::ValidatedShop;
 use jiff::SignedDuration;
@@ -13,8 +13,6 @@ use serde_json::{Value, json};
 use shop_contract::api::{INTERNAL, PRODUCT_IMPORTS, PRODUCTS};
 use std::cmp::Reverse;
 
-/// Where the gateway itself says that it lives.
-pub const HEALTH: &str = "/healthz";
 /// A pattern for the characters of a path with its query.
 pub const VALID_PATH: &str = "[!$-;=?-~]*";
 const NOT_SENT: &str = "connect-failure,refused-stream";
@@ -53,8 +51,9 @@ pub fn routes(shop: &ValidatedShop) -> Vec<Value> {
         }))
     };
     let [bad_path, bad_host, bad_length] = malformed();
-    [health(), internal, bad_host]
+    health::routes(shop)
         .into_iter()
+        .chain([internal, bad_host])
         .chain(fast_path::route(shop, &upstreams))
         .chain([bad_path, bad_length])
         .chain(checkouts(shop, &upstreams))
@@ -65,16 +64,23 @@ pub fn routes(shop: &ValidatedShop) -> Vec<Value> {
         .collect()
 }
 
-/// A server of HTTP/2 answers these by resetting the stream, for which its pod would be ejected.
-fn malformed() -> [Value; 3] {
+/// Matchers that every forwarded request must satisfy. An HTTP/2 server answers any other request by resetting the stream,
+/// for which its pod would be ejected.
+pub fn well_formed() -> [Value; 3] {
     [
         (":path", VALID_PATH),
-        (":authority", r"(?:[\w.-]+|\[(?:[[:xdigit:]]*:){2,7}[[:xdigit:].]*\])(?::\d*)?"),
+        (
+            ":authority",
+            r"(?:[\w.-]+|\[(?:[[:xdigit:]]*:){2,7}[[:xdigit:].]*\])(?::\d*)?",
+        ),
         ("content-length", r"\d{0,19}"),
     ]
-    .map(|(name, valid)| {
-        json!({"match": {"prefix": "/", "headers": [not(fits(name, valid))]}, "direct_response": {"status": 400}})
-    })
+    .map(|(name, valid)| fits(name, valid))
+}
+
+fn malformed() -> [Value; 3] {
+    well_formed()
+        .map(|valid| json!({"match": {"prefix": "/", "headers": [not(valid)]}, "direct_response": {"status": 400}}))
 }
 
 /// Only custom services have a use for more than the filter's own limit.
@@ -114,15 +120,6 @@ pub fn set_header(route: &mut Value, name: &str, value: &str) {
         Some(headers) => headers.push(header),
         None => route["request_headers_to_add"] = json!([header]),
     }
-}
-
-pub fn health() -> Value {
-    json!({
-        "match": {"path": HEALTH},
-        "direct_response": {"status": 200, "body": {"inline_string": "ok"}},
-        "tracing": telemetry::sampled(0),
-        "typed_per_filter_config": rate_limit::disabled(),
-    })
 }
 
 /// Routes of their own, because checkouts are sampled at a rate of their own, and take effect once under a key.

@@ -2,10 +2,12 @@
 //! gets counted once, also when no pod of a service runs. Traces begin here, so here it is decided which are sampled.
 //! See docs/decisions/observability.md.
 
+use super::health::HEALTH;
 use super::{cluster, config};
 use crate::component::observability::{self, Sampling, collector, sampling};
 use crate::shop::{Service, ValidatedShop};
 use serde_json::{Value, json};
+use shop_contract::api::REGION_HEALTH;
 use shop_contract::api::recommendation::CLICK_REPORTS;
 use shop_contract::degradation::{DEGRADED, Degradation};
 use shop_contract::gateway::Endpoints;
@@ -38,6 +40,7 @@ pub fn journeys() -> Vec<Value> {
         ("account", None, USER.routes.to_vec()),
         // No journey, but so many that they would hide the failures of `other`.
         ("files", Some("POST"), vec![CLICK_REPORTS]),
+        ("files", None, vec![REGION_HEALTH]),
         (
             "files",
             Some("GET"),
@@ -133,7 +136,7 @@ pub fn count_clients(limited: [Value; 2]) -> Value {
     }});
     let matchers = limited
         .into_iter()
-        .chain([config::not(config::fits(":path", super::route::HEALTH))]);
+        .chain([config::not(config::fits(":path", &format!("{HEALTH}|{REGION_HEALTH}")))]);
     let matchers = matchers.map(|header| json!({"header_filter": {"header": header}}));
     let filter = json!({"and_filter": {"filters": Vec::from_iter([sample].into_iter().chain(matchers))}});
     let private =

@@ -3,8 +3,9 @@
 mod policies;
 mod rate_limits;
 mod reads;
+mod region_health;
 
-use super::{Gateway, config, route};
+use super::{Gateway, config, health, route};
 use crate::contract::Component;
 use crate::fixtures::{empty_world, shop, shop_of};
 use crate::object::Body;
@@ -185,8 +186,8 @@ fn other_names_than_the_hostname_find_nothing_but_the_health() {
     assert!(shop["routes"].as_array().unwrap().len() > 2);
     assert_eq!(others["domains"], json!(["*"]));
     let routes = others["routes"].as_array().unwrap();
-    assert_eq!(routes.len(), 1, "what has no route is answered with 404");
-    assert_eq!(routes[0]["match"]["path"], route::HEALTH);
+    assert_eq!(routes.len(), 2, "what has no route is answered with 404");
+    assert_eq!(routes[0]["match"]["path"], health::HEALTH);
 }
 
 #[test]

@@ -11,7 +11,7 @@ use axum::http::{Method, StatusCode};
 use axum::response::{IntoResponse, Response};
 use limit::{Limit, Priority};
 use shop_contract::api::picture::PICTURES;
-use shop_contract::api::{ANALYTICS, NOTIFICATIONS, ORDERS, PRODUCTS, RECOMMENDATIONS, RECONCILIATION};
+use shop_contract::api::{ANALYTICS, NOTIFICATIONS, ORDERS, PRODUCTS, RECOMMENDATIONS, RECONCILIATION, REGION_HEALTH};
 use shop_contract::degradation::Degradation;
 use shop_contract::policy::LATENCY_TARGET;
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
@@ -53,8 +53,9 @@ impl Admission {
             ORDERS if priority == Priority::Checkout => "checkout",
             route => route,
         };
-        // Pictures wait for their store, under a bound of their own, and take no place of the others.
-        let admission = if route.starts_with(PICTURES) {
+        // Pictures wait for their store and health checks for the barrier, under bounds of their own, and take no place of
+        // the others.
+        let admission = if route.starts_with(PICTURES) || route == REGION_HEALTH {
             Self::new()
         } else {
             self.clone()
