@@ -17,8 +17,9 @@ use shop_dev::kube::Kube;
 use shop_dev::shop::demo::{NAME, NAMESPACE};
 use shop_dev::wait;
 
-/// Until nothing is under way any more, on a busy machine.
-const SETTLED_WITHIN: &str = "180s";
+/// Until nothing is under way any more, on a busy machine. A broker that has restarted can keep a delayed event for 180 s
+/// before it forwards the event again; see docs/decisions/queue-replicas.md.
+const SETTLED_WITHIN: &str = "300s";
 
 /// How services and RabbitMQ mark a line that is worth reading.
 const COMPLAINTS: &[&str] = &["\"WARN\"", "\"ERROR\"", "[warning]", "[error]"];
