@@ -1774,6 +1774,13 @@ spec:
                           maxLength: 253
                           minLength: 1
                           type: string
+                        gatewayUrl:
+                          description: |-
+                            The URL at which the other cluster reaches this region's gateway, such as `https://west.shop.example.com`. It
+                            must have no path. Only the drill action `regionLoss` uses it.
+                          maxLength: 300
+                          pattern: ^https?://([A-Za-z0-9.-]+|\[[0-9A-Fa-f:]+\])(:[0-9]{1,5})?/?$
+                          type: string
                         name:
                           description: The name of the region, with at most 20 characters.
                           maxLength: 20
@@ -1813,6 +1820,17 @@ spec:
                     enum:
                     - Asynchronous
                     - Synchronous
+                    type: string
+                  standby:
+                    description: |-
+                      What the standby region runs besides its datastores. With `Passive`, it runs nothing else. With `Serving`, it also
+                      runs the gateway and the built-in services, answers reads of the catalogue from its own copy, and forwards all
+                      other requests to the active region. Changing it triggers a rolling update of the gateway, the services and the
+                      link. Defaults to `Passive`.
+                    enum:
+                    - Passive
+                    - Serving
+                    - null
                     type: string
                   witness:
                     description: |-
@@ -8740,6 +8758,8 @@ spec:
                     - Rebuilding
                     - Unknown
                     type: string
+                  promotedFromStandby:
+                    type: boolean
                   protectedEpoch:
                     minimum: 0.0
                     type: integer

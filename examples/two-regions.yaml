@@ -19,6 +19,7 @@ spec:
     link:
       secretRef: {name: shop-link}          # each region has its own certificate
       serviceType: LoadBalancer
+    standby: Serving                        # both regions serve customers; see docs/serving-standby.md
     replication: Synchronous
     witness:
       kubeconfigSecretRef: {name: shop-witness}

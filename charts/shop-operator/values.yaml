@@ -103,9 +103,9 @@ dashboards:
 drills:
   # The shops that drills may target, as `namespace/name`, for example `[shops/acme]`. Each namespace must exist.
   shops: []
-  # The actions that drills may use. `processHang`, `diskHang`, `slowNetwork`, `dependencyDown`, `nodeCut`,
-  # `nodeKill` and `zoneLoss` run privileged pods in the operator's namespace. The last three affect every workload on
-  # their nodes, including workloads that do not belong to a shop. `restore` runs a restore test.
+  # The actions that drills may use. `processHang`, `diskHang`, `slowNetwork`, `dependencyDown`, `regionCut`,
+  # `regionLoss`, `nodeCut`, `nodeKill` and `zoneLoss` run privileged pods in the operator's namespace. The last three
+  # affect every workload on their nodes, including workloads that do not belong to a shop. `restore` runs a restore test.
   actions: [podKill, switchover]
   # For the `restore` action, the names of the Secrets that `spec.backup` of the listed shops refers to. The drill
   # runner gets permission to read them.

@@ -30,6 +30,10 @@ tests:
         values: 600x79
       - series: shop_component_state{namespace="shops", shop="standby", component="gateway", state="Suspended"}
         values: 1x79
+      - series: shop_drill_due_timestamp_seconds{namespace="shops", shop="serving", drill="nightly"}
+        values: 600x79
+      - series: shop_region_phase{namespace="shops", shop="serving", phase="Standby"}
+        values: 1x79
     alert_rule_test:
       - {eval_time: 50m, alertname: ShopDrillOverdue}
       - eval_time: 60m

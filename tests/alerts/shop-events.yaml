@@ -112,6 +112,12 @@ tests:
         values: 1x51
       - series: shop_component_state{namespace="shops", shop="standby", component="redis", state="Ready"}
         values: 1x51
+      - series: shop_reconciliation_checked_timestamp_seconds{namespace="shops", shop="serving", invariant="paid_once"}
+        values: 0x2 stale
+      - series: shop_component_state{namespace="shops", shop="serving", component="gateway", state="Ready"}
+        values: 1x51
+      - series: shop_region_phase{namespace="shops", shop="serving", phase="Standby"}
+        values: 1x51
       - series: shop_reconciliation_checked_timestamp_seconds{namespace="shops", shop="gone", invariant="paid_once"}
         values: 0x2 stale
       - series: shop_reconciliation_checked_timestamp_seconds{namespace="shops", shop="demo", invariant="stock_level"}

@@ -94,6 +94,10 @@ tests:
         values: 1x9 0x60
       - series: shop_component_state{namespace="shops", shop="suspended", component="redis", state="Suspended"}
         values: 1x70
+      - series: shop_condition{namespace="shops", shop="evacuated", condition="Redundant"}
+        values: 1x9 0x60
+      - series: shop_region_phase{namespace="shops", shop="evacuated", phase="Standby"}
+        values: 1x70
     alert_rule_test:
       - {eval_time: 35m, alertname: ShopNotRedundant}
       - eval_time: 50m
@@ -108,7 +112,7 @@ tests:
               runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopNotRedundant.md
       - {eval_time: 65m, alertname: ShopNotRedundant}
 
-  # Only a region that serves no customers pages. `suspended` has stopped its link on purpose.
+  # Only a region that cannot take orders pages. `suspended` has stopped its link on purpose.
   - name: ShopRegionUnprotected
     interval: 1m
     input_series:
@@ -136,7 +140,7 @@ tests:
           - exp_labels: {namespace: shops, shop: standby, severity: critical}
             exp_annotations:
               summary: The active region of shops/standby does not answer
-              description: This region serves no customers. If the other region is lost, the shop is closed until you fail over.
+              description: This region cannot take the orders of customers. If the other region is lost, the shop is closed until you fail over.
               dashboard_url: http://localhost:3000/d/shop-regions?var-namespace=shops&var-shop=standby
               runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopRegionUnprotected.md
       - eval_time: 28m

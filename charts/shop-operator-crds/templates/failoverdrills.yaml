@@ -271,6 +271,10 @@ spec:
                       node. `nodeKill` does the same and also kills the shop's processes on the node. `zoneLoss` disconnects every
                       node of the pod's zone that runs a pod of the shop, and requires `spec.failureDomain: Zone` in the shop.
 
+                      Two actions run in the active region of a shop with `spec.multiRegion`. `regionCut` keeps the standby region from
+                      reaching the active region, which must continue alone. `regionLoss` disconnects the active region from the standby
+                      region and the witness, which causes a real failover: the shop stays in the other region afterwards.
+
                       Two actions inject no fault. `restore` tests the backups by restoring the newest restore point into another
                       namespace; of the hypothesis and the guards, it uses only `hypothesis.restoreTime` and `guards.windows`. `move`
                       copies a database to new servers, pauses it, compares both sides and deletes the copy.
@@ -286,6 +290,8 @@ spec:
                     - restore
                     - move
                     - zoneLoss
+                    - regionCut
+                    - regionLoss
                     type: string
                   component:
                     default: orders

@@ -539,6 +539,7 @@ groups:
           min by (namespace, shop) (shop_condition{condition="Redundant"}) == 0
           and max by (namespace, shop) (max_over_time(shop_condition{condition="Redundant"}[7d])) == 1
           unless on (namespace, shop) shop_component_state{state="Suspended"}
+          unless on (namespace, shop) shop_region_phase{phase!="Active"}
         for: 30m
         keep_firing_for: 3m
         labels: {severity: warning}
@@ -561,7 +562,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: The active region of {{ $labels.namespace }}/{{ $labels.shop }} does not answer
-          description: This region serves no customers. If the other region is lost, the shop is closed until you fail over.
+          description: This region cannot take the orders of customers. If the other region is lost, the shop is closed until you fail over.
           dashboard_url: >-
             http://localhost:3000/d/shop-regions?var-namespace={{ $labels.namespace }}&var-shop={{ $labels.shop }}
           runbook_url: https://github.com/shop-operator/shop-operator/blob/main/runbooks/ShopRegionUnprotected.md
@@ -732,6 +733,7 @@ groups:
         expr: |
           time() - max by (namespace, shop, drill) (shop_drill_due_timestamp_seconds) > 45 * 60
           unless on (namespace, shop) shop_component_state{state="Suspended"}
+          unless on (namespace, shop) shop_region_phase{phase!="Active"}
         labels: {severity: warning}
         annotations:
           summary: Drill {{ $labels.drill }} of {{ $labels.namespace }}/{{ $labels.shop }} is overdue
@@ -942,6 +944,7 @@ groups:
           )) > 15 * 60
           and on (namespace, shop) shop_component_state{state!="Suspended"}
           unless on (namespace, shop) shop_component_state{state="Suspended"}
+          unless on (namespace, shop) shop_region_phase{phase!="Active"}
         for: 5m
         labels: {severity: warning}
         annotations:

@@ -20,8 +20,8 @@ use crate::wait::{self, Look};
 pub const NAMESPACE: &str = "shop-system";
 pub const RELEASE: &str = "shop-operator";
 pub const CRDS: &str = "shop-operator-crds";
-const ALL_ACTIONS: &str =
-    "{podKill,switchover,processHang,diskHang,slowNetwork,dependencyDown,nodeCut,nodeKill,zoneLoss,restore,move}";
+const ALL_ACTIONS: &str = "{podKill,switchover,processHang,diskHang,slowNetwork,dependencyDown,nodeCut,nodeKill,zoneLoss,\
+    regionCut,regionLoss,restore,move}";
 /// The Secrets that a restore drill may read: the demo's key, and those that the manual tells users to create.
 const BACKUP_SECRETS: &str = "{demo-backup-key,backup-key,s3}";
 

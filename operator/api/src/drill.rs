@@ -97,6 +97,10 @@ pub struct Target {
     /// node. `nodeKill` does the same and also kills the shop's processes on the node. `zoneLoss` disconnects every
     /// node of the pod's zone that runs a pod of the shop, and requires `spec.failureDomain: Zone` in the shop.
     ///
+    /// Two actions run in the active region of a shop with `spec.multiRegion`. `regionCut` keeps the standby region from
+    /// reaching the active region, which must continue alone. `regionLoss` disconnects the active region from the standby
+    /// region and the witness, which causes a real failover: the shop stays in the other region afterwards.
+    ///
     /// Two actions inject no fault. `restore` tests the backups by restoring the newest restore point into another
     /// namespace; of the hypothesis and the guards, it uses only `hypothesis.restoreTime` and `guards.windows`. `move`
     /// copies a database to new servers, pauses it, compares both sides and deletes the copy.
@@ -134,6 +138,8 @@ pub enum Action {
     Restore,
     Move,
     ZoneLoss,
+    RegionCut,
+    RegionLoss,
 }
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
@@ -329,7 +335,7 @@ pub struct DrillSummary {
 }
 
 impl Action {
-    pub const ALL: [Self; 11] = [
+    pub const ALL: [Self; 13] = [
         Self::PodKill,
         Self::Switchover,
         Self::ProcessHang,
@@ -339,6 +345,8 @@ impl Action {
         Self::NodeCut,
         Self::NodeKill,
         Self::ZoneLoss,
+        Self::RegionCut,
+        Self::RegionLoss,
         Self::Restore,
         Self::Move,
     ];
@@ -350,6 +358,11 @@ impl Action {
     /// It lasts until it is taken back, which takes a privileged pod on the node.
     pub fn is_lasting(self) -> bool {
         !matches!(self, Self::PodKill | Self::Switchover | Self::Restore | Self::Move)
+    }
+
+    /// Whether it targets the link between two regions instead of a component.
+    pub fn hits_region(self) -> bool {
+        matches!(self, Self::RegionCut | Self::RegionLoss)
     }
 
     pub fn hits_node(self) -> bool {

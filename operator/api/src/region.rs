@@ -14,6 +14,7 @@ pub const REGION_ANNOTATION: &str = "shop-operator.io/region";
 pub const REQUEST_ANNOTATION: &str = "shop-operator.io/region-request";
 
 const NAME: &str = "^[a-z]([a-z0-9-]*[a-z0-9])?$";
+const GATEWAY_URL: &str = r"^https?://([A-Za-z0-9.-]+|\[[0-9A-Fa-f:]+\])(:[0-9]{1,5})?/?$";
 
 /// The two regions of a shop, and the link between them.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
@@ -47,6 +48,12 @@ pub struct MultiRegion {
     /// Defaults to `Automatic`, unless a service has its own `image`. It is used only with `Synchronous` replication.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub rejoin: Option<Rejoin>,
+    /// What the standby region runs besides its datastores. With `Passive`, it runs nothing else. With `Serving`, it also
+    /// runs the gateway and the built-in services, answers reads of the catalogue from its own copy, and forwards all
+    /// other requests to the active region. Changing it triggers a rolling update of the gateway, the services and the
+    /// link. Defaults to `Passive`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub standby: Option<Standby>,
     /// The pods and the Service that connect this region to the other.
     pub link: Link,
 }
@@ -65,6 +72,11 @@ pub struct Region {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(min = 1))]
     pub port: Option<u16>,
+    /// The URL at which the other cluster reaches this region's gateway, such as `https://west.shop.example.com`. It
+    /// must have no path. Only the drill action `regionLoss` uses it.
+    #[serde(default, rename = "gatewayUrl", skip_serializing_if = "Option::is_none")]
+    #[schemars(length(max = 300), regex(pattern = GATEWAY_URL))]
+    pub gateway_url: Option<String>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -77,6 +89,18 @@ pub enum Replication {
 pub enum Rejoin {
     Automatic,
     Manual,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub enum Standby {
+    Passive,
+    Serving,
+}
+
+impl MultiRegion {
+    pub fn has_serving_standby(&self) -> bool {
+        self.standby == Some(Standby::Serving)
+    }
 }
 
 /// The witness of a shop with synchronous replication.
@@ -118,8 +142,8 @@ pub struct Link {
 pub struct RegionStatus {
     /// The name of this region.
     pub name: String,
-    /// The role of this region, or the step of a change of roles. Only an `Active` region runs the gateway and the
-    /// services. A `Standby` region replicates from it. A `Joining` region has no databases yet. A `Fenced` region
+    /// The role of this region, or the step of a change of roles. Only an `Active` region accepts writes and runs
+    /// workers. A `Standby` region replicates from it. A `Joining` region has no databases yet. A `Fenced` region
     /// keeps its databases read-only and unchanged. A `Rebuilding` region deletes its databases in order to clone them
     /// again. An evacuated region passes through
     /// `Stopping`, `Demoting` and `HandedOver`, and its successor through `TakingOver` and `Promoting`.
@@ -153,6 +177,10 @@ pub struct RegionStatus {
     /// acknowledged write.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub lossless_epoch: Option<u32>,
+    /// True while this region is `Promoting` and has come from the standby role, so that the services of a `Serving`
+    /// standby keep running. It is absent otherwise.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub promoted_from_standby: bool,
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]

@@ -6,6 +6,7 @@
 mod fault;
 mod lock;
 mod record;
+mod region;
 mod run;
 mod runner;
 mod schedule;

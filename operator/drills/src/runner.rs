@@ -1,11 +1,12 @@
 //! Looks at all drills when one changes, and every few seconds. Several processes may: whoever gets the lock has the run.
 
 use crate::lock::Lock;
+use crate::region::{self, NotActive};
 use crate::run::{Work, rehearsal};
 use crate::victim::{self, Victim};
 use crate::world::{self, World};
 use crate::{Context, ask, fault, record, run, schedule};
-use anyhow::{Result, bail, ensure};
+use anyhow::{Result, anyhow, bail, ensure};
 use futures::StreamExt;
 use jiff::Timestamp;
 use kube::api::ListParams;
@@ -144,19 +145,26 @@ impl Runner {
             return Ok(());
         };
         let admitted = match (&due.refusal, holder) {
-            (Some(why), _) => Err(why.clone()),
-            (None, Some(other)) => Err(format!("drill {other} is in progress")),
-            (None, None) => self.admit(drill, &run, &due).await.map_err(|why| format!("{why:#}")),
+            (Some(why), _) => Err(anyhow!("{why}")),
+            (None, Some(other)) => {
+                let checked = self.check_region(drill).await;
+                checked.and(Err(anyhow!("drill {other} is in progress")))
+            }
+            (None, None) => self.admit(drill, &run, &due).await,
         };
         match admitted {
             Ok(None) => Ok(()),
-            Err(why) if due.is_scheduled && due.refusal.is_none() => {
-                (status.state, status.message) = (WAITING.into(), why);
+            Err(why) if due.is_scheduled && due.refusal.is_none() && !why.is::<NotActive>() => {
+                (status.state, status.message) = (WAITING.into(), format!("{why:#}"));
                 record::status(&context, drill, &status).await
             }
             Err(why) => {
-                (run.verdict, run.message) = (Some(Verdict::Refused), why);
+                (run.verdict, run.message) = (Some(Verdict::Refused), format!("{why:#}"));
                 schedule::take_up(drill, &mut status, &due, now);
+                if why.is::<NotActive>() {
+                    // It was the other region's turn, so the drill must not be overdue when this region becomes active.
+                    status.due_at.clone_from(&status.next_run_at);
+                }
                 record::run(&context, drill, status, &run).await
             }
             Ok(Some((world, work))) => {
@@ -200,8 +208,19 @@ impl Runner {
         // Else the shop may be getting that part.
         victim::is_well(&world)?;
         world.add_zones(&self.context, drill.spec.target.action).await?;
-        let victim = Victim::of(&drill.spec.target, 1, &world);
-        Ok(victim.err().map(|why| format!("{why:#}")))
+        let checked = Victim::of(&drill.spec.target, 1, &world).and_then(|victim| match victim.region {
+            Some(_) => region::guards(&drill.spec, &world),
+            None => Ok(()),
+        });
+        Ok(checked.err().map(|why| format!("{why:#}")))
+    }
+
+    /// The drill that holds the lock may be the other region's run of this one.
+    async fn check_region(&self, drill: &FailoverDrill) -> Result<()> {
+        if drill.spec.target.action.hits_region() {
+            region::active(&World::read(&self.context, record::namespace(drill), &drill.spec.shop).await?)?;
+        }
+        Ok(())
     }
 
     fn is_allowed(&self, drill: &FailoverDrill) -> Result<()> {

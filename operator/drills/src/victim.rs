@@ -1,5 +1,6 @@
 //! What a run hits, and the guards that refuse it. Pure.
 
+use crate::region;
 use crate::world::World;
 use anyhow::{Context as _, Result, ensure};
 use jiff::{SignedDuration, Timestamp};
@@ -9,6 +10,7 @@ use shop_api::drill::{Action, FailoverDrillSpec, Target};
 use shop_contract::database::{self, INVENTORY, ORDERS};
 use shop_plan::arbiter::{self, Operation, Stage};
 use shop_plan::component::postgres::records::{Role, Shard};
+use shop_plan::datastore::region::LINK;
 use shop_plan::operation::maintenance;
 use shop_plan::{names, pod};
 use std::collections::BTreeSet;
@@ -24,6 +26,8 @@ pub struct Victim {
     pub pods: Vec<Pod>,
     /// Whose primary that is.
     pub shard: Option<Shard>,
+    /// The name of the region whose link is hit.
+    pub region: Option<String>,
 }
 
 impl Victim {
@@ -35,6 +39,9 @@ impl Victim {
             shard,
             ..
         } = target;
+        if action.hits_region() {
+            return Self::of_region(target, world);
+        }
         // A service has the same name, and stays the target unless only a database can be meant.
         let is_service = component == INVENTORY
             && shard.is_none()
@@ -112,6 +119,8 @@ impl Victim {
             | Action::ProcessHang
             | Action::DiskHang
             | Action::SlowNetwork
+            | Action::RegionCut
+            | Action::RegionLoss
             | Action::Restore
             | Action::Move => false,
         };
@@ -120,6 +129,29 @@ impl Victim {
             action: *action,
             pods: [meant].into_iter().chain(others.filter(goes_too)).cloned().collect(),
             shard: shard.copied().cloned(),
+            region: None,
+        })
+    }
+
+    fn of_region(target: &Target, world: &World) -> Result<Self> {
+        ensure!(
+            target.component == ORDERS && target.shard.is_none(),
+            "{} targets the whole region: remove target.component and target.shard",
+            target.action
+        );
+        let region = Some(region::active(world)?.to_owned());
+        let pods = Vec::from_iter(world.part(LINK).cloned());
+        ensure!(!pods.is_empty(), "the link of {} has no pods", world.name);
+        ensure!(
+            !pods.iter().any(pod::is_terminating),
+            "the link of {} is being updated",
+            world.name
+        );
+        Ok(Self {
+            action: target.action,
+            pods,
+            shard: None,
+            region,
         })
     }
 
@@ -134,6 +166,9 @@ impl Victim {
     }
 
     pub fn words(&self) -> String {
+        if let Some(region) = &self.region {
+            return format!("{} of region {region}", self.action);
+        }
         let (action, meant, others) = (self.action, pod::name(&self.pods[0]), self.pods.len() - 1);
         match (self.zone().or(self.nodes().first().copied()), others) {
             (Some(node), _) => format!("{action} of {node}, with {meant} and {others} more pods of the shop"),
@@ -168,7 +203,10 @@ pub fn guards(spec: &FailoverDrillSpec, victim: &Victim, world: &World, now: Tim
         "spec.ordersPerSecond times {shards} shards must be at most {MOST_ORDERS_PER_SECOND}"
     );
     let mut passed = vec!["the shop is healthy".to_owned()];
-    if spec.guards.redundancy {
+    if victim.action.hits_region() {
+        region::guards(spec, world)?;
+        passed.push("replicating".into());
+    } else if spec.guards.redundancy {
         is_redundant(victim, world, now).map_err(|why| anyhow::anyhow!("{why} (spec.guards.redundancy)"))?;
         passed.push("redundant".into());
     }

@@ -8,6 +8,7 @@ mod edge;
 mod endpoints;
 mod envoy;
 mod files;
+mod forwarding;
 mod kubernetes;
 mod programming;
 mod resources;

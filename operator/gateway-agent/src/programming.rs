@@ -6,10 +6,11 @@ use crate::resources::{self, Local};
 use crate::{envoy, kubernetes, variable};
 use anyhow::{Context, Result, anyhow};
 use k8s_openapi::api::core::v1::ConfigMap;
-use kube::Client;
 use kube::runtime::watcher;
+use kube::{Client, ResourceExt};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
+use shop_contract::forwarding::{self, Forwarding};
 use shop_contract::gateway::{MADE_FOR, RESOURCES, Report, VERSION};
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
@@ -57,9 +58,14 @@ pub async fn run(client: Client, discovery: &Discovery, report: &watch::Sender<R
     };
     let mut good = first_source()?;
     let mut wanted = follow(client, good.clone(), report.clone())?;
+    if good.resources.contains(forwarding::BROWSING) {
+        // The mounted files do not say whether this region is active.
+        let _ = timeout(LOOK, wanted.changed()).await;
+    }
     let (mut tried, mut retry_at) = (None, None);
     loop {
-        let now = (wanted.borrow_and_update().clone(), local()?);
+        let (source, forwarding) = wanted.borrow_and_update().clone();
+        let now = (source, local(forwarding)?);
         if tried.as_ref() != Some(&now) || retry_at.is_some_and(|at| Instant::now() > at) {
             let (source, local) = tried.insert(now);
             let refusal = programmer.program(source, local).await.err();
@@ -100,7 +106,9 @@ impl Programmer<'_> {
         published.map_err(|_| anyhow!("it is valid, but Envoy has not loaded it: see the pod's log"))?;
         self.in_force = next;
         std::fs::write(last_good(), serde_json::to_vec(source)?)?;
-        tracing::info!(version = source.version, "the configuration was applied");
+        let forwarding = local.forwarding.name();
+        std::fs::write(last_forwarding(), forwarding)?;
+        tracing::info!(version = source.version, forwarding, "the configuration was applied");
         self.report.send_modify(|report| {
             report.version.clone_from(&source.version);
             report.token_keys = local.token_public_keys.split(',').count();
@@ -114,6 +122,10 @@ fn last_good() -> PathBuf {
     std::env::temp_dir().join("in-force.json")
 }
 
+fn last_forwarding() -> PathBuf {
+    std::env::temp_dir().join("forwarding")
+}
+
 /// A pod starts also while it cannot reach the API server.
 fn first_source() -> Result<Source> {
     let kept = std::fs::read(last_good()).ok();
@@ -124,11 +136,21 @@ fn first_source() -> Result<Source> {
 }
 
 /// The kubelet would take a minute to bring a change.
-fn follow(client: Client, first: Source, report: watch::Sender<Report>) -> Result<watch::Receiver<Source>> {
-    let (tell, wanted) = watch::channel(first);
+fn follow(
+    client: Client,
+    first: Source,
+    report: watch::Sender<Report>,
+) -> Result<watch::Receiver<(Source, Forwarding)>> {
+    let kept = std::fs::read_to_string(last_forwarding()).map(|name| Forwarding::named(&name));
+    let (tell, wanted) = watch::channel((first, kept.unwrap_or_default()));
     let (name, made_for) = (variable("CONFIG_MAP")?, variable("MADE_FOR")?);
     let which = watcher::Config::default().fields(&format!("metadata.name={name}"));
     tokio::spawn(kubernetes::follow::<ConfigMap>(client, which, move |found| {
+        // A pod that is about to be replaced must follow a failover too.
+        let forwarding = found.as_ref().ok().and_then(|found| found.first()).map(|map| {
+            let name = map.annotations().get(forwarding::ANNOTATION);
+            name.map(|name| Forwarding::named(name)).unwrap_or_default()
+        });
         let source = found.and_then(|found| {
             let files = found.first().and_then(|found| found.data.as_ref());
             let files = files.filter(|files| files.get(MADE_FOR) == Some(&made_for));
@@ -136,14 +158,14 @@ fn follow(client: Client, first: Source, report: watch::Sender<Report>) -> Resul
             source.ok_or_else(|| format!("ConfigMap {name} is for the pod that replaces this one"))
         });
         report.send_modify(|report| report.obstacle = source.as_ref().err().cloned());
-        if let Ok(source) = source {
-            tell.send_replace(source);
+        if let Some(forwarding) = forwarding {
+            tell.send_modify(|wanted| *wanted = (source.unwrap_or_else(|_| wanted.0.clone()), forwarding));
         }
     }));
     Ok(wanted)
 }
 
-fn local() -> Result<Local> {
+fn local(forwarding: Forwarding) -> Result<Local> {
     let read = |name| {
         let file = variable(name)?;
         std::fs::read_to_string(&file).with_context(|| format!("cannot read {file}"))
@@ -152,6 +174,7 @@ fn local() -> Result<Local> {
         token_public_keys: read("TOKEN_KEYS_FILE")?,
         synthetic_keys: read("SYNTHETIC_KEYS_FILE")?,
         has_ipv6: Path::new("/proc/net/if_inet6").exists(),
+        forwarding,
     })
 }
 

@@ -3,6 +3,7 @@
 use crate::discovery::{Key, Offers};
 use anyhow::{Context, Result};
 use serde_json::{Value, json};
+use shop_contract::forwarding::Forwarding;
 use shop_contract::gateway::{SYNTHETIC_KEYS, TOKEN_KEYS};
 use shop_kit_token::Verifier;
 
@@ -12,12 +13,14 @@ pub struct Local {
     pub token_public_keys: String,
     pub synthetic_keys: String,
     pub has_ipv6: bool,
+    pub forwarding: Forwarding,
 }
 
 pub fn complete(resources: &str, local: &Local) -> Result<Value> {
     let verifier = Verifier::from_public_key(&local.token_public_keys).context("a public key for tokens")?;
     let mut resources = serde_json::from_str(resources)?;
     fill_in(&mut resources, local, &serde_json::to_string(&verifier.jwks())?);
+    crate::forwarding::apply(&mut resources, local.forwarding);
     Ok(resources)
 }
 

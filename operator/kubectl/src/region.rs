@@ -85,7 +85,7 @@ pub async fn carry_out(shop: &Shop, command: Command) -> Result<Answer> {
     let shop = shop.again().await?;
     let RegionStatus { name, phase, epoch, .. } = region_of(&shop)?;
     let next = match action {
-        Action::Evacuate => "; the other region is active and is starting its services: send customers there",
+        Action::Evacuate => "; the other region is active: send customers there",
         Action::Failover => "; send customers here",
         Action::Rebuild => "; its databases are being cloned: see kubectl shop region status",
         Action::Cancel => "",
@@ -113,7 +113,7 @@ fn question(command: &Command, region: &RegionStatus, preferred: &str) -> Result
                 !is_back,
                 refuse(format!("the preferred region {name} is already active"))
             );
-            format!("the shop stops in region {name}, and is closed until the other region has started its services")
+            format!("the shop stops in region {name}, and is closed until the other region has taken over")
         }
         Command::Failover { accept_data_loss, .. } => {
             let loss = loss_of_failover(region)?;

@@ -5,6 +5,7 @@
 //! standby leader ──► this region's link ──► the other region's link ──► leader of the same shard
 //! ```
 //!
+//! The requests that a gateway forwards take the same way to the other region's gateway.
 //! See docs/decisions/standby-region.md.
 
 mod guard;
@@ -20,7 +21,7 @@ use futures::future::BoxFuture;
 pub use guard::{Guard, Stored, Witness};
 use peer::{Hello, Wanted};
 use shop_kit_tls::Tls;
-use shop_plan::datastore::region::{Config, Record};
+use shop_plan::datastore::region::{Config, GatewayConfig, Record};
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::io::{AsyncWriteExt, copy_bidirectional_with_sizes};
@@ -35,6 +36,8 @@ const SETUP: Duration = Duration::from_secs(10);
 const RECORD: Duration = Duration::from_secs(5);
 /// Shorter than any link waits for this region's record.
 const OWN_RECORD: Duration = Duration::from_secs(2);
+/// The time that the other region gets to connect to its gateway. Requests are waiting meanwhile.
+const GATEWAY: Duration = Duration::from_millis(2500);
 const BUFFER_BYTES: usize = 64 << 10;
 
 /// Returns this region's current record.
@@ -54,6 +57,8 @@ pub struct Listeners {
     pub replication: TcpListener,
     /// For the operator.
     pub control: TcpListener,
+    /// For this region's gateway.
+    pub gateway: TcpListener,
 }
 
 impl Link {
@@ -61,12 +66,13 @@ impl Link {
     pub async fn serve(self, listeners: Listeners, guard: Option<Guard>, stop: impl Future<Output = ()>) {
         let (link, watch) = (Arc::new(self), guard.is_some().then(Arc::<Watch>::default));
         let answer_operator = |it| link.clone().answer_operator(it, watch.clone());
-        let serving = futures::future::join3(
+        let serving = futures::future::join4(
             transport::serve("peer", listeners.peer, |it| link.clone().answer_peer(it)),
             transport::serve("replication", listeners.replication, |it| {
                 link.clone().forward_member(it)
             }),
             transport::serve("control", listeners.control, answer_operator),
+            transport::serve("gateway", listeners.gateway, |it| link.clone().forward_gateway(it)),
         );
         let watching = async {
             match watch.as_ref().zip(guard) {
@@ -129,14 +135,41 @@ impl Link {
         Ok(())
     }
 
+    /// The other region trusts the headers of a forwarded request, so only the gateway may send one.
+    async fn forward_gateway(self: Arc<Self>, stream: TcpStream) -> Result<()> {
+        let setup = async {
+            let client = transport::accept(stream, &self.local).await?;
+            ensure!(
+                transport::has_name(client.get_ref().1, &self.gateway()?.name),
+                "the client does not have the certificate of the gateway"
+            );
+            let answer = timeout(GATEWAY, peer::call(&self.config, Wanted::Gateway)).await;
+            Ok((client, answer.context("the other region does not answer")??.0))
+        };
+        let (client, peer) = timeout(SETUP, setup).await??;
+        relay(client, peer).await;
+        Ok(())
+    }
+
+    fn gateway(&self) -> Result<&GatewayConfig> {
+        let gateway = self.config.gateway.as_ref();
+        gateway.context("its manifest does not have spec.multiRegion.standby: Serving")
+    }
+
+    async fn connect_to_gateway(&self) -> Result<Connected> {
+        let GatewayConfig { name, host, port } = self.gateway()?;
+        let connect = async { transport::connect(transport::dial(host, *port).await?, name, &self.local).await };
+        connect.await.context("it cannot connect to its gateway")
+    }
+
     async fn ask_for_shard(&self, label: &str) -> Result<Connected> {
         let (label, epoch) = (label.to_owned(), (self.record)().await?.epoch);
         Ok(peer::call(&self.config, Wanted::Shard { label, epoch }).await?.0)
     }
 
     async fn answer_peer(self: Arc<Self>, stream: TcpStream) -> Result<()> {
-        if let Some((peer, leader)) = timeout(SETUP, self.set_up_peer(stream)).await?? {
-            relay(peer, leader).await;
+        if let Some((peer, server)) = timeout(SETUP, self.set_up_peer(stream)).await?? {
+            relay(peer, server).await;
         }
         Ok(())
     }
@@ -144,22 +177,27 @@ impl Link {
     /// Returns the connections to relay, unless the other region has only asked for the record.
     async fn set_up_peer(&self, stream: TcpStream) -> Result<Option<(Accepted, Connected)>> {
         let (mut peer, Hello { wanted, .. }) = peer::accept(stream, &self.config).await?;
-        let Wanted::Shard { label, epoch } = wanted else {
-            let record = self.own_record().await;
-            peer::answer(&mut peer, record.map(Some)).await?;
-            peer.shutdown().await?;
-            return Ok(None);
+        let connected = match &wanted {
+            Wanted::Record => {
+                let record = self.own_record().await;
+                peer::answer(&mut peer, record.map(Some)).await?;
+                peer.shutdown().await?;
+                return Ok(None);
+            }
+            Wanted::Shard { label, epoch } => self.connect_to_leader(label, *epoch).await,
+            Wanted::Gateway => self.connect_to_gateway().await,
         };
-        let mut leader = match self.connect_to_leader(&label, epoch).await {
-            Ok(leader) => leader,
+        let mut server = match connected {
+            Ok(server) => server,
             Err(error) => return peer::answer(&mut peer, Err(error)).await.map(|()| None),
         };
         peer::answer(&mut peer, Ok(None)).await?;
-        let startup = postgres::Startup::read(&mut peer)
-            .await?
-            .for_replication(&self.config.peer_region)?;
-        startup.write(&mut leader).await?;
-        Ok(Some((peer, leader)))
+        if let Wanted::Shard { .. } = wanted {
+            let startup = postgres::Startup::read(&mut peer).await?;
+            let startup = startup.for_replication(&self.config.peer_region)?;
+            startup.write(&mut server).await?;
+        }
+        Ok(Some((peer, server)))
     }
 
     /// An API server that hangs must not make this region look silent to the other.
@@ -185,7 +223,7 @@ impl Link {
     }
 }
 
-/// PostgreSQL logs why a connection has ended, so the link does not.
+/// PostgreSQL and Envoy log why a connection has ended, so the link does not.
 async fn relay(mut client: Accepted, mut server: Connected) {
     let _ = copy_bidirectional_with_sizes(&mut client, &mut server, BUFFER_BYTES, BUFFER_BYTES).await;
 }

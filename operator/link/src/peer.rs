@@ -1,5 +1,5 @@
 //! The protocol between two links. After the TLS handshake, the caller sends a [`Hello`] and gets an [`Answer`], each as
-//! a 32-bit length and JSON. A connection to a shard then carries PostgreSQL's protocol. The regions can run different
+//! a 32-bit length and JSON. A connection then carries PostgreSQL's protocol or HTTP/2. The regions can run different
 //! releases, so fields can be added to these messages, but never removed.
 
 use crate::transport::{self, Accepted, Connected};
@@ -31,6 +31,8 @@ pub enum Wanted {
         label: String,
         epoch: u32,
     },
+    /// The gateway, for forwarded requests.
+    Gateway,
 }
 
 #[derive(Default, Serialize, Deserialize)]

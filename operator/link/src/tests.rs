@@ -61,6 +61,15 @@ async fn serve_as_leader(listener: TcpListener, tls: Tls) {
     }
 }
 
+/// Echoes what a client with a trusted certificate sends.
+async fn serve_as_gateway(listener: TcpListener, tls: Tls) {
+    loop {
+        let client = transport::accept(listener.accept().await.unwrap().0, &tls).await;
+        let (mut from, mut to) = tokio::io::split(client.unwrap());
+        tokio::spawn(async move { tokio::io::copy(&mut from, &mut to).await });
+    }
+}
+
 struct Region {
     folder: TempDir,
     authority: Authority,
@@ -68,6 +77,8 @@ struct Region {
     record: Arc<Mutex<Record>>,
     replication: u16,
     control: u16,
+    gateway: Tls,
+    forwarding: u16,
 }
 
 impl Region {
@@ -81,20 +92,28 @@ impl Region {
         let record = serde_json::json!({"region": config.region, "phase": "Active", "epoch": 3});
         let record = Arc::new(Mutex::new(serde_json::from_value::<Record>(record).unwrap()));
         let source = record.clone();
+        let (gateway, (listener, gateway_port)) = (authority.issue(&path("gateway"), &["gateway"]), listen().await);
+        tokio::spawn(serve_as_gateway(listener, gateway.clone()));
+        let with_port = |config| GatewayConfig {
+            port: gateway_port,
+            ..config
+        };
         let link = Link {
             config: Config {
                 peer_tls: path("peer").display().to_string(),
                 shards: [("orders-0".into(), ShardConfig { host, port, tls })].into(),
+                gateway: config.gateway.clone().map(with_port),
                 ..config
             },
             local: authority.issue(&path("link"), &[LOOPBACK]),
             record: Box::new(move || std::future::ready(Ok(source.lock().unwrap().clone())).boxed()),
         };
-        let (replication, control) = (listen().await, listen().await);
+        let (replication, control, forwarding) = (listen().await, listen().await, listen().await);
         let listeners = Listeners {
             peer,
             replication: replication.0,
             control: control.0,
+            gateway: forwarding.0,
         };
         tokio::spawn(link.serve(listeners, None, std::future::pending()));
         Self {
@@ -104,6 +123,8 @@ impl Region {
             record,
             replication: replication.1,
             control: control.1,
+            gateway,
+            forwarding: forwarding.1,
         }
     }
 
@@ -149,6 +170,11 @@ async fn regions(change: impl FnOnce(&mut Config)) -> (Region, Region, Authority
         config_map: String::new(),
         shards: Default::default(),
         witness: None,
+        gateway: Some(GatewayConfig {
+            name: "gateway".into(),
+            host: LOOPBACK.into(),
+            port: 0,
+        }),
     };
     let mut second = config("west", "east", east.1);
     change(&mut second);
@@ -197,6 +223,23 @@ async fn only_the_replication_roles_of_a_database_are_relayed() {
     }
     let mut rewind = west.log_in(&west.member, &[("user", "rewind")]).await;
     assert!(Startup::read(&mut rewind).await.is_ok());
+}
+
+#[tokio::test]
+async fn only_a_gateway_reaches_the_other_gateway_and_only_if_both_regions_serve() {
+    let echo = async |region: &Region, tls: &Tls| {
+        let stream = transport::dial(LOOPBACK, region.forwarding).await?;
+        let mut stream = transport::connect(stream, LOOPBACK, tls).await?;
+        stream.write_u32(7).await?;
+        anyhow::Ok(stream.read_u32().await?)
+    };
+    let (east, west, _) = regions(|_| {}).await;
+    assert_eq!(echo(&east, &east.gateway).await.unwrap(), 7);
+    assert_eq!(echo(&west, &west.gateway).await.unwrap(), 7);
+    assert!(echo(&west, &west.member).await.is_err());
+    let (serving, passive, _) = regions(|it| it.gateway = None).await;
+    assert!(echo(&serving, &serving.gateway).await.is_err());
+    assert!(echo(&passive, &passive.gateway).await.is_err());
 }
 
 #[tokio::test]

@@ -171,6 +171,9 @@ pub const SYNTHETIC_KEY: &str = "SHOP_SYNTHETIC_KEY";
 pub const POOL_SIZE: &str = "SHOP_POOL_SIZE";
 /// With `true`, nothing leaves a database before the standby region has it; default `false`.
 pub const REPLICATION_BARRIER: &str = "SHOP_REPLICATION_BARRIER";
+/// With `true`, a process also starts on the databases of a standby region, and its workers wait for their promotion;
+/// default `false`.
+pub const SERVING_STANDBY: &str = "SHOP_SERVING_STANDBY";
 /// Log filter, as `tracing` reads it; default `info`. Set in the spec of a shop, not by the operator.
 pub const LOG: &str = "RUST_LOG";
 /// Base URL to which spans are sent by OTLP/HTTP; without it nothing is traced.

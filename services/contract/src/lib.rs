@@ -13,6 +13,7 @@ pub mod degradation;
 pub mod edge;
 pub mod env;
 pub mod event;
+pub mod forwarding;
 pub mod gate;
 pub mod gateway;
 pub mod mailbox;

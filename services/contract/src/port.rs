@@ -11,6 +11,8 @@ pub const GATEWAY: u16 = 8080;
 pub const GATEWAY_TLS: u16 = 8443;
 /// Where gateways count requests for each other.
 pub const GATEWAY_RATE_LIMIT: u16 = 8082;
+/// Where the gateway takes the requests that the other region's gateway has forwarded.
+pub const GATEWAY_REGION: u16 = 8084;
 /// Envoy's own admin interface and the agent beside it, inside the pod only.
 pub const GATEWAY_ADMIN: u16 = 9901;
 pub const GATEWAY_AGENT: u16 = 9902;
@@ -48,6 +50,8 @@ pub const FREE_SPACE: u16 = 7071;
 pub const LINK_PEER: u16 = 7443;
 pub const LINK_REPLICATION: u16 = 7432;
 pub const LINK_CONTROL: u16 = 7444;
+/// The region link's port for the requests that this region's gateway forwards.
+pub const LINK_GATEWAY: u16 = 7480;
 /// The operator's health and metrics.
 pub const OPERATOR_ADMIN: u16 = 8080;
 /// Where the collector takes spans; its health and metrics are at [`SERVICE_ADMIN`].

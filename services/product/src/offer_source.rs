@@ -141,7 +141,10 @@ impl OfferSource {
     /// Commits a transaction on the primary that only reads which countries have a market.
     pub async fn heartbeat(&self) -> Result<(), StoreError> {
         // A transaction with an ID writes a commit record. It changes no data, so it waits for no standby.
-        let select = sqlx::query("select pg_current_xact_id()::text, array(select country::text from product_markets)");
+        let select = sqlx::query(
+            "select case when not pg_is_in_recovery() then pg_current_xact_id()::text end, \
+             array(select country::text from product_markets)",
+        );
         let markets = self.primary.fetch_one(select, |row| row.try_get(1)).await?;
         *self.markets() = Some(markets);
         *self.contact() = Contact::now();

@@ -17,7 +17,7 @@ use futures::FutureExt;
 use futures::future::{BoxFuture, OptionFuture, join};
 use prometheus::Registry;
 use shop_kit_events::EventMetrics;
-use shop_kit_postgres::{DatabaseSettings, Pool, Reads};
+use shop_kit_postgres::{DatabaseSettings, Pool, Reads, until_primary};
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::sync::Semaphore;
@@ -63,6 +63,14 @@ pub fn api(config: ApiConfig, registry: &Registry, stop: CancellationToken) -> B
             verifier: config.verifier,
             stop,
         };
+        if config.storage.catalog.timeouts.accepts_standby {
+            let (catalog, cache, stop) = (state.catalog.clone(), state.cache.clone(), state.stop.clone());
+            cache.set_in_standby(true);
+            tokio::spawn(stop.run_until_cancelled_owned(async move {
+                until_primary(catalog).await;
+                cache.set_in_standby(false);
+            }));
+        }
         let (pool, verifier) = (state.catalog.clone(), state.verifier.clone());
         Ok(session::refuse_ended(router(state), pool, verifier))
     }

@@ -3,13 +3,14 @@
 use crate::all::{Apis, Schemas, Workers};
 use crate::legacy::databases::Databases;
 use crate::service::{self, Service};
+use anyhow::Context;
 use clap::{Parser, Subcommand, ValueEnum};
 use shop_contract::api::Role;
 use shop_contract::event::QUEUES;
 use shop_inventory::job::seed::{seed_catalogue, set_products};
 use shop_kit_events::Broker;
 use shop_kit_events::dead_letters::{self, DeadLetters};
-use shop_kit_postgres::{Batches, DatabaseSettings, OrdersSettings};
+use shop_kit_postgres::{Batches, DatabaseSettings, OrdersSettings, Promotion};
 use shop_kit_process::{Process, ProcessSettings, finish, logs, settings};
 use shop_reconciliation::check::Limits;
 use shop_reconciliation::config::WorkConfig;
@@ -27,6 +28,9 @@ use uuid::Uuid;
 const DRAIN_TIMEOUT: Duration = Duration::from_secs(20);
 /// How long a process that starts tries to reach a database whose tables it needs.
 const MIGRATE_TIMEOUT: Duration = Duration::from_secs(300);
+/// The same for a process that may be in a standby region, where the tables arrive with a clone or with the upgrade of the
+/// active region.
+const STANDBY_TIMEOUT: Duration = Duration::from_hours(24);
 
 /// The services of a shop: user, product, order, inventory, payment, recommendation and reconciliation. Settings come from
 /// SHOP_… variables.
@@ -170,9 +174,31 @@ async fn start(
     }
 }
 
+fn tables_deadline(promotion: &Promotion) -> Instant {
+    let limit = if promotion.is_possible() {
+        STANDBY_TIMEOUT
+    } else {
+        MIGRATE_TIMEOUT
+    };
+    Instant::now() + limit
+}
+
+/// Runs workers, but not while the databases are those of a standby region.
+async fn when_promoted(
+    promotion: &Promotion,
+    stop: &CancellationToken,
+    work: impl Future<Output = anyhow::Result<()>>,
+) -> anyhow::Result<()> {
+    match stop.run_until_cancelled(promotion.wait()).await.transpose()? {
+        Some(()) => work.await,
+        None => Ok(()),
+    }
+}
+
 async fn serve(service: &Service) -> anyhow::Result<()> {
-    let (own, (api, tables)) = settings(|env| (service.api)(env).zip((service.tables)(env)))?;
-    let Some(process) = start(service.name, own, tables(Instant::now() + MIGRATE_TIMEOUT)).await? else {
+    let (own, ((api, tables), promotion)) =
+        settings(|env| (service.api)(env).zip((service.tables)(env)).zip(Promotion::read(env)))?;
+    let Some(process) = start(service.name, own, tables(tables_deadline(&promotion))).await? else {
         return Ok(());
     };
     process.join_workers(false).await?;
@@ -181,16 +207,18 @@ async fn serve(service: &Service) -> anyhow::Result<()> {
 }
 
 async fn serve_all() -> anyhow::Result<()> {
-    let (own, (schemas, (apis, workers))) =
-        settings(|env| Schemas::read(env).zip(Apis::read(env).zip(Workers::read(env))))?;
-    let Some(process) = start("all", own, schemas.migrate(Instant::now() + MIGRATE_TIMEOUT)).await? else {
+    let (own, ((schemas, promotion), (apis, workers))) = settings(|env| {
+        let programs = Apis::read(env).zip(Workers::read(env));
+        Schemas::read(env).zip(Promotion::read(env)).zip(programs)
+    })?;
+    let Some(process) = start("all", own, schemas.migrate(tables_deadline(&promotion))).await? else {
         return Ok(());
     };
     process.join_workers(true).await?;
     let router = apis.start(process.metrics.registry(), &process.stop).await?;
     let (registry, stop) = (process.metrics.registry().clone(), process.stop.clone());
     let working = tokio::spawn(async move {
-        let ended = workers.run(&registry, &stop).await;
+        let ended = when_promoted(&promotion, &stop, workers.run(&registry, &stop)).await;
         // A shop without workers takes orders it never confirms: the whole process starts anew.
         stop.cancel();
         ended
@@ -201,20 +229,27 @@ async fn serve_all() -> anyhow::Result<()> {
 
 async fn work(service: Option<&Service>) -> anyhow::Result<()> {
     let Some(service) = service else {
-        let (own, (schemas, workers)) = settings(|env| Schemas::read(env).zip(Workers::read(env)))?;
-        let Some(process) = start("all", own, schemas.migrate(Instant::now() + MIGRATE_TIMEOUT)).await? else {
+        let (own, ((schemas, workers), promotion)) =
+            settings(|env| Schemas::read(env).zip(Workers::read(env)).zip(Promotion::read(env)))?;
+        let Some(process) = start("all", own, schemas.migrate(tables_deadline(&promotion))).await? else {
             return Ok(());
         };
         process.join_workers(true).await?;
         let work = workers.run(process.metrics.registry(), &process.stop);
+        let work = when_promoted(&promotion, &process.stop, work);
         return process.work(work, DRAIN_TIMEOUT).await;
     };
-    let (own, (workers, tables)) = settings(|env| (service.workers)(env).zip((service.tables)(env)))?;
-    let Some(process) = start(service.name, own, tables(Instant::now() + MIGRATE_TIMEOUT)).await? else {
+    let (own, ((workers, tables), promotion)) = settings(|env| {
+        (service.workers)(env)
+            .zip((service.tables)(env))
+            .zip(Promotion::read(env))
+    })?;
+    let Some(process) = start(service.name, own, tables(tables_deadline(&promotion))).await? else {
         return Ok(());
     };
     process.join_workers(true).await?;
     let work = workers(process.metrics.registry().clone(), process.stop.clone());
+    let work = when_promoted(&promotion, &process.stop, work);
     process.work(work, DRAIN_TIMEOUT).await
 }
 
@@ -264,8 +299,13 @@ fn preview_mail(kind: Option<&str>, html: bool) -> anyhow::Result<()> {
 }
 
 async fn handle_dead_letters(verb: DeadLetters) -> anyhow::Result<()> {
-    let (own, broker) = settings(Broker::read)?;
+    let (own, (broker, promotion)) = settings(|env| Broker::read(env).zip(Promotion::read(env)))?;
     logs(&own)?;
+    if matches!(verb, DeadLetters::Replay { .. }) {
+        let promoted = tokio::time::timeout(Duration::from_secs(10), promotion.wait()).await;
+        promoted
+            .context("this region has no primary database, and its promotion would discard replayed messages")??;
+    }
     Ok(dead_letters::run(verb, &broker, QUEUES).await?)
 }
 

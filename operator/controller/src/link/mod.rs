@@ -7,7 +7,7 @@ use anyhow::{Context, Result};
 use futures::FutureExt;
 use k8s_openapi::api::core::v1::ConfigMap;
 use kube::{Api, Client};
-use shop_contract::port::{LINK_CONTROL, LINK_PEER, LINK_REPLICATION};
+use shop_contract::port::{LINK_CONTROL, LINK_GATEWAY, LINK_PEER, LINK_REPLICATION};
 use shop_kit_tls::Tls;
 use shop_link::{Guard, Link, Listeners};
 use shop_plan::component::postgres::SUPERUSER;
@@ -57,6 +57,7 @@ async fn run(config: Config) -> Result<()> {
         peer: listen(LINK_PEER).await?,
         replication: listen(LINK_REPLICATION).await?,
         control: listen(LINK_CONTROL).await?,
+        gateway: listen(LINK_GATEWAY).await?,
     };
     let mut terminate = signal(SignalKind::terminate())?;
     link.serve(listeners, guard, terminate.recv().map(drop)).await;

@@ -6,7 +6,7 @@ use anyhow::{Result, ensure};
 use jiff::Timestamp;
 use serde_json::Value;
 use shop_api::drill::Action;
-use shop_contract::port::{AMQP, AMQP_TLS, KAFKA, REDIS, SEARCH};
+use shop_contract::port::{AMQP, AMQP_TLS, KAFKA, LINK_CONTROL, LINK_PEER, REDIS, SEARCH};
 use shop_faults::network::Network;
 use shop_faults::process::{self, Signal, signal};
 use shop_faults::run;
@@ -40,6 +40,11 @@ impl<'a> NodeFault<'a> {
                 let reset = |port| format!("iif != lo tcp dport {port} reject with tcp reset");
                 [[REDIS, AMQP, AMQP_TLS, KAFKA, SEARCH].map(reset).into(), Vec::new()]
             }
+            // The link's own calls are left alone, because their port can be the same as the witness's.
+            Action::RegionCut => ["dport", "sport"].map(|port| vec![format!("tcp {port} {LINK_PEER} drop")]),
+            // The operator and the kubelet keep their access, as they would in a region that is cut off.
+            Action::RegionLoss => [("iif", "dport"), ("oif", "sport")]
+                .map(|(way, port)| vec![format!("{way} != lo tcp {port} != {LINK_CONTROL} drop")]),
             Action::NodeCut | Action::NodeKill | Action::ZoneLoss => {
                 let cables = cables(order)?;
                 [("dport", "iifname"), ("sport", "oifname")].map(|(port, way)| {
@@ -69,7 +74,9 @@ impl<'a> NodeFault<'a> {
     pub fn left_behind(order: &'a Order) -> Self {
         let networks = match order.action {
             Action::NodeCut | Action::NodeKill | Action::ZoneLoss => Network::of_this_process().into_iter().collect(),
-            Action::SlowNetwork | Action::DependencyDown => order.pods.iter().filter_map(Network::of_pod).collect(),
+            Action::SlowNetwork | Action::DependencyDown | Action::RegionCut | Action::RegionLoss => {
+                order.pods.iter().filter_map(Network::of_pod).collect()
+            }
             Action::ProcessHang
             | Action::DiskHang
             | Action::PodKill

@@ -1,5 +1,6 @@
 //! A synthetic customer in each shard, who orders at a fixed rate whatever the shop does, and reads it all back in the end.
 //! They call the gateway's pods as a load balancer would, which leaves out one that does not answer.
+//! While a region is lost, they order through the gateways of both regions, as customers do until DNS has changed.
 
 use super::history::{Checkout, Failure};
 use super::journal::Journal;
@@ -15,7 +16,7 @@ use shop_contract::api::payment::{Payment, PaymentStatus};
 use shop_contract::api::{ORDERS, Order, OrderStatus, PAYMENTS, Page};
 use shop_contract::port::{GATEWAY, GATEWAY_TLS};
 use shop_contract::probe::SYNTHETIC_PRODUCT;
-use shop_kit_tls::{Tls, http_client, scheme};
+use shop_kit_tls::{Tls, http_client, public_http_builder, scheme};
 use shop_plan::component::gateway;
 use shop_plan::{names, pod};
 use shop_workload::open_loop;
@@ -35,13 +36,19 @@ pub struct Customers {
     journal: Arc<Journal>,
     tls: Option<Tls>,
     gateways: Mutex<BTreeMap<IpAddr, Gateway>>,
+    /// The URL of the other region's gateway, and a client for it.
+    other_region: Option<(String, reqwest::Client)>,
     each: BTreeMap<u16, Client>,
     /// Orders of earlier runs.
     earlier: HashSet<Uuid>,
 }
 
-/// To one pod of the gateway.
-type Route = (IpAddr, reqwest::Client);
+enum Route {
+    /// To one pod of this region's gateway.
+    Pod(IpAddr, reqwest::Client),
+    /// To the other region's gateway at this URL.
+    OtherRegion(String, reqwest::Client),
+}
 
 struct Gateway {
     http: reqwest::Client,
@@ -54,13 +61,39 @@ pub struct Audit {
     pub lost: Vec<Uuid>,
 }
 
+impl Route {
+    fn of(&self, customer: &Client) -> Client {
+        match self {
+            Self::Pod(_, http) => customer.through(http),
+            Self::OtherRegion(url, http) => customer.through(http).at(url),
+        }
+    }
+
+    fn pod(&self) -> Option<IpAddr> {
+        match self {
+            Self::Pod(address, _) => Some(*address),
+            Self::OtherRegion(..) => None,
+        }
+    }
+}
+
 impl Customers {
-    pub async fn log_in(journal: &Arc<Journal>, world: &World, access: &Access) -> Result<Self> {
+    pub async fn log_in(
+        journal: &Arc<Journal>,
+        world: &World,
+        access: &Access,
+        other_gateway: Option<String>,
+    ) -> Result<Self> {
+        let other_region = match other_gateway {
+            Some(url) => Some((url, public_http_builder("")?.timeout(ANSWER_TIMEOUT).build()?)),
+            None => None,
+        };
         let (tls, key) = (access.tls.clone(), &access.synthetic_key);
         let mut all = Self {
             journal: journal.clone(),
             tls,
             gateways: Mutex::default(),
+            other_region,
             each: BTreeMap::new(),
             earlier: HashSet::new(),
         };
@@ -76,8 +109,8 @@ impl Customers {
             // Others than the operator's, whose orders would count as doubled.
             let customer = customer_of(&access.shard_map, shard, &format!("{key}/drill"));
             let customer = customer.with_context(|| format!("shard {shard} has no customers"))?;
-            all.each
-                .insert(shard, shop.through(&all.route(0).1).as_synthetic(&customer).await?);
+            let client = all.route(0).of(&shop).as_synthetic(&customer).await?;
+            all.each.insert(shard, client);
             let earlier: Vec<Order> = all.read(shard, ORDERS).await?;
             all.earlier.extend(earlier.iter().map(|order| order.id));
             journal.history().successes.insert(words(shard), Vec::new());
@@ -106,7 +139,7 @@ impl Customers {
         let has_choice = gateways.values().any(answers);
         let able = Vec::from_iter(gateways.iter().filter(|(_, gateway)| answers(gateway) || !has_choice));
         let (address, gateway) = able.get(turn % able.len().max(1))?;
-        Some((**address, gateway.http.clone()))
+        Some(Route::Pod(**address, gateway.http.clone()))
     }
 
     fn route(&self, turn: usize) -> Route {
@@ -114,17 +147,21 @@ impl Customers {
             .expect("the last gateways stay until there are others")
     }
 
-    async fn call<T, F>(
-        &self,
-        shard: u16,
-        (address, http): Route,
-        request: impl FnOnce(Client) -> F,
-    ) -> Result<T, Error>
+    /// After the loss of this region, only the other has all orders.
+    fn surviving_route(&self, turn: usize) -> Route {
+        match self.other_region.clone() {
+            Some((url, http)) => Route::OtherRegion(url, http),
+            None => self.route(turn),
+        }
+    }
+
+    async fn call<T, F>(&self, shard: u16, route: Route, request: impl FnOnce(Client) -> F) -> Result<T, Error>
     where
         F: Future<Output = Result<T, Error>>,
     {
-        let answer = request(self.each[&shard].through(&http)).await;
-        if answer.as_ref().is_err_and(|error| error.status.is_none()) {
+        let answer = request(route.of(&self.each[&shard])).await;
+        let is_silent = answer.as_ref().is_err_and(|error| error.status.is_none());
+        if let Some(address) = route.pod().filter(|_| is_silent) {
             let mut gateways = self.gateways.lock().unwrap_or_else(PoisonError::into_inner);
             gateways
                 .entry(address)
@@ -142,20 +179,28 @@ impl Customers {
     /// Until it is dropped. Nothing is tried again meanwhile, which would add to an overload.
     pub async fn order(self: Arc<Self>, per_second: u16) {
         let shards = Vec::from_iter(self.each.keys().copied());
-        let period = Duration::from_secs(1) / (u32::from(per_second) * shards.len() as u32);
+        let regions = 1 + usize::from(self.other_region.is_some());
+        let period = Duration::from_secs(1) / (u32::from(per_second) * (shards.len() * regions) as u32);
         let request = move |number: usize| {
-            let shard = shards[number % shards.len()];
+            let (shard, turn) = (shards[number % shards.len()], number / shards.len());
+            let through_other_region = turn % regions == 1;
             let checkout = Checkout {
                 shard,
                 key: Uuid::now_v7(),
                 order: None,
                 begun: self.journal.now(),
                 failure: None,
+                through_other_region,
             };
             self.journal.history().checkouts.push(checkout.clone());
-            let (all, route) = (self.clone(), self.route(number / shards.len()));
+            let route = if through_other_region {
+                self.surviving_route(turn)
+            } else {
+                self.route(turn / regions)
+            };
+            let all = self.clone();
             async move {
-                let (gateway, placed) = (route.0, all.place(checkout, route).await);
+                let (gateway, placed) = (route.pod(), all.place(checkout, route).await);
                 let (mut history, now) = (all.journal.history(), all.journal.now());
                 let checkout = &mut history.checkouts[number];
                 match placed {
@@ -165,7 +210,7 @@ impl Customers {
                     }
                     Err(error) => {
                         checkout.failure = Some(match error.status {
-                            None => Failure::NoAnswer(gateway),
+                            None => gateway.map_or(Failure::Unavailable, Failure::NoAnswer),
                             Some(_) if error.may_have_succeeded() => Failure::Unavailable,
                             Some(_) => Failure::Declined,
                         });
@@ -185,7 +230,7 @@ impl Customers {
             .enumerate()
             .filter(|(_, it)| it.order.is_none() && it.failure != Some(Failure::Declined));
         let repeated = stream::iter(open).map(|(number, checkout)| async move {
-            let order = self.place(checkout, self.route(number)).await?;
+            let order = self.place(checkout, self.surviving_route(number)).await?;
             self.journal.history().checkouts[number].order = Some(order);
             anyhow::Ok(())
         });
@@ -205,7 +250,11 @@ impl Customers {
         loop {
             let path = format!("{path}?limit=100{cursor}");
             let page: Page<T> = self
-                .call(shard, self.route(0), |shop| async move { shop.get(path).await })
+                .call(
+                    shard,
+                    self.surviving_route(0),
+                    |shop| async move { shop.get(path).await },
+                )
                 .await?;
             all.extend(page.items);
             let Some(next) = page.next_cursor else { return Ok(all) };

@@ -6,13 +6,15 @@ use super::journal::Journal;
 use super::verdict::Findings;
 use super::witnesses::Witnesses;
 use crate::fault::Fault;
+use crate::region::{self, Recovery};
 use crate::victim::{self, Victim};
 use crate::world::{Access, World};
 use crate::{Context, duration, seconds};
 use anyhow::{Context as _, Result, anyhow, ensure};
 use jiff::Timestamp;
-use shop_api::condition::READY;
+use shop_api::condition::{READY, REGION_INACTIVE};
 use shop_api::drill::{Action, FailoverDrillSpec, Measured};
+use shop_api::region::RegionPhase;
 use shop_plan::pod;
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -61,7 +63,9 @@ impl<'a> Experiment<'a> {
         victim: &'a Victim,
     ) -> Result<(Self, Fault)> {
         let access = world.access(context).await?;
-        let customers = Customers::log_in(journal, world, &access).await;
+        let loses_region = victim.action == Action::RegionLoss;
+        let other_gateway = loses_region.then(|| region::other_gateway(world)).transpose()?;
+        let customers = Customers::log_in(journal, world, &access, other_gateway).await;
         let customers = Arc::new(customers.context("the drill's test customers cannot log in")?);
         let fault = Fault::prepare(context, victim, duration(&spec.target.duration)).await?;
         let ordering = tokio::spawn(customers.clone().order(spec.orders_per_second));
@@ -75,7 +79,7 @@ impl<'a> Experiment<'a> {
             spec.orders_per_second
         ));
         let begun = Instant::now();
-        while let Some(lack) = unsteady(journal) {
+        while let Some(lack) = unsteady(journal, loses_region) {
             ensure!(begun.elapsed() < STEADY_WITHIN, lack);
             sleep(TICK).await;
         }
@@ -180,6 +184,25 @@ impl<'a> Experiment<'a> {
     async fn lack(&mut self, killed: &[&str]) -> Result<Option<String>> {
         let world = World::read(self.context, &self.before.namespace, &self.before.name).await?;
         self.customers.find_gateways(&world)?;
+        if self.victim.action.hits_region() {
+            let (list, text) = match region::recovery(self.victim.action, &self.before, &world)? {
+                Recovery::Pending(lack) => return Ok(Some(lack)),
+                Recovery::Done => (&mut self.findings.doubts, None),
+                Recovery::Failed(text) => (&mut self.findings.failures, Some(text)),
+                Recovery::Unaffected(text) => (&mut self.findings.doubts, Some(text)),
+            };
+            let text = text.filter(|text| self.has_struck && !list.contains(text));
+            // A region that is no longer active has other pods than before.
+            let is_replaced = world
+                .status
+                .region
+                .as_ref()
+                .is_some_and(|it| it.phase != RegionPhase::Active);
+            list.extend(text);
+            if is_replaced {
+                return Ok(self.silence());
+            }
+        }
         if let (Some(shard), Some(_)) = (&self.victim.shard, &self.ordering) {
             self.witnesses.follow(self.journal, &shard.name, &world, &self.access);
         }
@@ -190,8 +213,11 @@ impl<'a> Experiment<'a> {
                 self.findings.failures.push(text);
             }
         }
-        let silent = self.silent.keys().next().map(|of| format!("no successful {of}"));
-        Ok(world.lack(&self.before, killed).or(silent))
+        Ok(world.lack(&self.before, killed).or(self.silence()))
+    }
+
+    fn silence(&self) -> Option<String> {
+        self.silent.keys().next().map(|of| format!("no successful {of}"))
     }
 
     /// A shop that is in trouble is spared the drill's customers too.
@@ -281,9 +307,12 @@ impl<'a> Experiment<'a> {
     pub async fn note_if_not_ready(&self) {
         let world = World::read(self.context, &self.before.namespace, &self.before.name).await;
         let ready = world.as_ref().ok().and_then(|world| world.status.condition(READY));
-        if let Some(ready) = ready.filter(|ready| ready.status != "True") {
-            self.journal
-                .note(format!("the shop is not Ready yet: {}", ready.message));
+        match ready.filter(|ready| ready.status != "True") {
+            Some(ready) if ready.reason == REGION_INACTIVE => self.journal.note(&ready.message),
+            Some(ready) => self
+                .journal
+                .note(format!("the shop is not Ready yet: {}", ready.message)),
+            None => {}
         }
     }
 
@@ -291,12 +320,12 @@ impl<'a> Experiment<'a> {
     pub fn sum_up(&mut self, struck: Duration) {
         let (history, findings) = (self.journal.history(), &mut self.findings);
         let bound = duration(&self.spec.hypothesis.recovery_time);
-        let failed = history.checkouts.iter().filter_map(|it| Some((it.begun, it.failure?)));
+        let failed = history.checkouts.iter().filter(|it| it.failure.is_some());
         findings.measured = Measured {
             recovery_milliseconds: findings.outage.length.as_millis() as u64,
             bound_milliseconds: bound.as_millis() as u64,
             acknowledged_orders: history.checkouts.iter().filter(|it| it.order.is_some()).count() as u32,
-            failed_checkouts: failed.clone().count() as u32,
+            failed_checkouts: failed.count() as u32,
             books: findings.measured.books,
             writes_of_second_primary: self.victim.shard.as_ref().map(|_| history.writes_of_second_primary()),
         };
@@ -308,7 +337,11 @@ impl<'a> Experiment<'a> {
                 .filter_map(|pod| pod::ip(pod)?.parse().ok())
                 .map(Failure::NoAnswer),
         );
-        let late = failed
+        // The gateway of a lost region is meant to refuse orders.
+        let expected_to_pass = history.checkouts.iter();
+        let late = expected_to_pass
+            .filter(|it| it.through_other_region || self.victim.action != Action::RegionLoss)
+            .filter_map(|it| Some((it.begun, it.failure?)))
             .filter(|(begun, failure)| *begun > struck + bound && !hit.contains(failure))
             .count();
         if late > 0 {
@@ -325,9 +358,13 @@ impl<'a> Experiment<'a> {
 }
 
 /// Who has not had enough successes, in words.
-fn unsteady(journal: &Journal) -> Option<String> {
+fn unsteady(journal: &Journal, needs_other_region: bool) -> Option<String> {
     let history = journal.history();
-    let (of, _) = history.successes.iter().find(|(_, times)| times.len() < WARM_UP)?;
+    let short = history.successes.iter().find(|(_, times)| times.len() < WARM_UP);
+    let mut forwarded = history.checkouts.iter().filter(|it| it.through_other_region);
+    let lacks_other_region = needs_other_region && !forwarded.any(|it| it.order.is_some());
+    let of = short.map(|(of, _)| of.as_str());
+    let of = of.or(lacks_other_region.then_some("checkouts through the other region"))?;
     let why = history.last_failure.as_deref().unwrap_or("no answer");
     Some(format!("{of} were already failing before the fault: {why}"))
 }

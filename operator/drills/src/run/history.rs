@@ -23,6 +23,7 @@ pub struct Checkout {
     pub begun: Duration,
     /// Of its first try.
     pub failure: Option<Failure>,
+    pub through_other_region: bool,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]

@@ -277,3 +277,109 @@ fn only_a_fault_that_halts_a_pod_accounts_for_its_restart() {
         );
     }
 }
+
+/// The active region `east` of a synchronous shop with a serving standby.
+fn in_two_regions(all: &mut Value) {
+    *all = all.to_string().replace("user-work", LINK).parse().unwrap();
+    let region = |name| json!({"name": name, "address": name, "gatewayUrl": format!("https://{name}.example.com/")});
+    all["spec"]["multiRegion"] = json!({"regions": [region("east"), region("west")], "preferredRegion": "east",
+        "replication": "Synchronous", "standby": "Serving", "link": {"secretRef": {"name": "link"}}});
+    let peer = json!({"name": "west", "phase": "Standby", "epoch": 4});
+    all["status"]["region"] = json!({"name": "east", "phase": "Active", "epoch": 4, "peer": peer});
+    let redundant =
+        json!({"type": "RegionRedundant", "status": "True", "reason": "", "message": "", "lastTransitionTime": NOW});
+    all["status"]["conditions"].as_array_mut().unwrap().insert(0, redundant);
+}
+
+/// The same with these values at these JSON pointers.
+fn in_two_regions_with(changes: &[(&str, Value)]) -> impl Fn(&mut Value) {
+    move |all| {
+        in_two_regions(all);
+        for (pointer, value) in changes {
+            *all.pointer_mut(pointer).unwrap() = value.clone();
+        }
+    }
+}
+
+#[test]
+fn a_region_is_lost_only_if_the_other_would_take_over_and_can_be_measured() {
+    let loss = |bound| json!({"target": {"action": "regionLoss"}, "hypothesis": {"recoveryTime": bound}, "guards": {"redundancy": false}});
+    let cut = |duration| json!({"target": {"action": "regionCut", "duration": duration}});
+    let unprotected = ("/status/conditions/0/status", json!("False"));
+    for (spec, change, told) in [
+        (loss("45s"), None, "regionLoss of region east"),
+        (loss("15s"), None, "longer than the shop's failoverAfter of 15s"),
+        (loss("45s"), Some(unprotected.clone()), "would not take over"),
+        (
+            loss("45s"),
+            Some(("/spec/multiRegion/standby", json!("Passive"))),
+            "standby: Serving",
+        ),
+        (
+            loss("45s"),
+            Some(("/spec/multiRegion/regions/1/gatewayUrl", Value::Null)),
+            "region west has no gatewayUrl",
+        ),
+        (
+            cut("30s"),
+            Some(("/status/region/phase", json!("Standby"))),
+            "only in the active region",
+        ),
+        (cut("30s"), Some(unprotected), "regionCut of region east"),
+        (cut("20s"), None, "at least 30s"),
+        (
+            json!({"target": {"action": "regionCut", "component": "redis"}}),
+            None,
+            "targets the whole region",
+        ),
+    ] {
+        let found = decided(&spec, 1, in_two_regions_with(change.as_slice()));
+        assert!(found.contains(told), "{found}, not {told}");
+    }
+    assert_eq!(decided(&cut("30s"), 1, |_| ()), "demo has one region");
+    let other = region::other_gateway(&world(in_two_regions)).unwrap();
+    assert_eq!(other, "https://west.example.com");
+}
+
+#[test]
+fn a_cut_must_show_in_the_status_and_a_loss_must_end_in_a_takeover() {
+    let later = ("/status/conditions/0/lastTransitionTime", json!("2026-01-02T12:01:00Z"));
+    let successor = |phase| {
+        (
+            "/status/region/peer",
+            json!({"name": "west", "phase": phase, "epoch": 5}),
+        )
+    };
+    let fenced = ("/status/region/phase", json!("Fenced"));
+    for (action, changes, told) in [
+        (Action::RegionCut, vec![], "Unaffected"),
+        (
+            Action::RegionCut,
+            vec![later.clone(), ("/status/conditions/0/status", json!("False"))],
+            "Pending",
+        ),
+        (Action::RegionCut, vec![later.clone()], "Done"),
+        (
+            Action::RegionCut,
+            vec![later, ("/status/region/epoch", json!(5))],
+            "Failed",
+        ),
+        (Action::RegionLoss, vec![], "Failed"),
+        (
+            Action::RegionLoss,
+            vec![("/status/region/peer", Value::Null)],
+            "Pending",
+        ),
+        (Action::RegionLoss, vec![successor("Active")], "Pending"),
+        (
+            Action::RegionLoss,
+            vec![successor("Promoting"), fenced.clone()],
+            "Pending",
+        ),
+        (Action::RegionLoss, vec![successor("Active"), fenced], "Done"),
+    ] {
+        let found = region::recovery(action, &world(in_two_regions), &world(in_two_regions_with(&changes)));
+        let found = format!("{:?}", found.unwrap());
+        assert!(found.starts_with(told), "{action} {changes:?}: {found}");
+    }
+}

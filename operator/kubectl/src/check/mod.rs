@@ -150,7 +150,7 @@ pub fn shop(shop: &Shop, operator: &Operator) -> Vec<Check> {
         .unless(is_closed, Failed, &shop.status.message, ""),
     ];
     if shop.status.region.is_some() && !shop.is_suspended() {
-        // A standby region serves no customers, so only its replication can be checked.
+        // A standby region takes no orders itself, so only its replication can be checked.
         checks.retain(|it| it.name != "ready" || !shop.is_standby());
         let streams = "every database streams to the standby region";
         checks.push(condition(

@@ -54,7 +54,7 @@ pub enum Command {
 #[derive(clap::Args)]
 pub struct Request {
     /// Name of a FailoverDrill, or an action to create one for: podKill, switchover, processHang, diskHang,
-    /// slowNetwork, dependencyDown, nodeCut, nodeKill, zoneLoss, restore, move
+    /// slowNetwork, dependencyDown, nodeCut, nodeKill, zoneLoss, regionCut, regionLoss, restore, move
     #[arg(value_name = "DRILL|ACTION")]
     what: String,
     #[command(flatten)]
@@ -242,6 +242,10 @@ async fn run(shop: &Shop, drills: &[FailoverDrill], request: &Request) -> Result
                 action != Action::Restore || spec.has_only_a_bound(),
                 "{action} supports only --bound"
             );
+            ensure!(
+                !action.hits_region() || spec.on.is_none(),
+                "{action} targets the whole region, and does not support --on"
+            );
             let made = spec.drill(&shop.name, action);
             (
                 made["metadata"]["name"].as_str().unwrap_or_default().to_owned(),
@@ -263,10 +267,10 @@ async fn run(shop: &Shop, drills: &[FailoverDrill], request: &Request) -> Result
         return Err(refuse(format!("drill {} is in progress", other.name_any())));
     }
     if !request.yes && action != Action::Restore {
-        let others = if action.hits_node() {
-            ", as well as all pods on one node"
-        } else {
-            ""
+        let others = match action {
+            Action::RegionLoss => ", and will move the shop to its other region",
+            _ if action.hits_node() => ", as well as all pods on one node",
+            _ => "",
         };
         confirm(
             &format!(

@@ -12,10 +12,10 @@ pub struct Spec {
     /// Target component, such as `orders-1`, `catalog`, `redis` or `gateway` [default: the next shard of orders]
     #[arg(long, visible_alias = "shard", value_name = "PART")]
     pub on: Option<String>,
-    /// Maximum recovery time for the drill to pass [default: 10s; 30m for restore]
+    /// Maximum recovery time for the drill to pass [default: 10s; 45s for regionLoss; 30m for restore]
     #[arg(long, value_parser = duration)]
     bound: Option<SignedDuration>,
-    /// How long the fault lasts [default: 10s longer than the bound]
+    /// How long the fault lasts [default: 10s longer than the bound; at least 30s for regionCut]
     #[arg(long = "for", value_parser = duration)]
     lasts: Option<SignedDuration>,
     /// Test orders per second in every shard [default: 2]
@@ -48,17 +48,18 @@ impl Spec {
             .rsplit_once('-')
             .and_then(|(database, index)| Some((database, index.parse::<u16>().ok()?)));
         let (component, shard) = of_shard.map_or((part.as_str(), None), |(database, index)| (database, Some(index)));
-        let (seconds, bound) = (
-            SignedDuration::from_secs,
-            self.bound.unwrap_or(SignedDuration::from_secs(10)),
-        );
+        let seconds = SignedDuration::from_secs;
+        let usual_bound = if action == Action::RegionLoss { 45 } else { 10 };
+        let bound = self.bound.unwrap_or(seconds(usual_bound));
         let text = |time: SignedDuration| match time.subsec_millis() {
             0 => format!("{}s", time.as_secs()),
             rest => format!("{}s{rest}ms", time.as_secs()),
         };
-        let lasts = self
-            .lasts
-            .unwrap_or(seconds(10) + if action.is_lasting() { bound } else { seconds(0) });
+        let lasts = self.lasts.unwrap_or(match action {
+            Action::RegionCut => seconds(30).max(seconds(10) + bound),
+            _ if action.is_lasting() => seconds(10) + bound,
+            _ => seconds(10),
+        });
         let mut spec = json!({
             "shop": shop,
             "target": {"action": action, "component": component, "duration": text(lasts)},
@@ -75,6 +76,9 @@ impl Spec {
             spec["guards"]["errorBudgetLeft"] = json!(percent);
         }
         let mut name = format!("{shop}-{}-{part}", action.to_string().to_lowercase());
+        if action.hits_region() {
+            name = format!("{shop}-{}", action.to_string().to_lowercase());
+        }
         if action == Action::Restore {
             name = format!("{shop}-{action}");
             spec = json!({"shop": shop, "target": {"action": action}});
@@ -90,6 +94,19 @@ impl Spec {
 mod tests {
     use super::*;
     use shop_api::drill::FailoverDrill;
+
+    #[test]
+    fn the_defaults_of_a_region_drill_let_it_start() {
+        for (action, expected) in [
+            (Action::RegionCut, ["demo-regioncut", "10s", "30s", "15s"]),
+            (Action::RegionLoss, ["demo-regionloss", "45s", "55s", "50s"]),
+        ] {
+            let drill: FailoverDrill = serde_json::from_value(Spec::default().drill("demo", action)).unwrap();
+            let (name, spec) = (drill.metadata.name.unwrap(), drill.spec);
+            let bound = spec.hypothesis.recovery_time;
+            assert_eq!([name, bound, spec.target.duration, spec.stop.outage], expected);
+        }
+    }
 
     #[test]
     fn a_shard_is_named_as_everywhere_else() {

@@ -29,6 +29,7 @@ const TIMEOUTS: Timeouts = Timeouts {
     statement: PATIENCE,
     connections: 4,
     barrier: None,
+    accepts_standby: false,
 };
 
 /// The products that belong in one of so many shards with equal ranges of buckets.

@@ -157,6 +157,16 @@ impl Owner<'_> {
         self.object(Wave::Network, &service)
     }
 
+    /// A Service without the labels and annotations of the spec, which are meant for the component's load balancer.
+    pub fn internal_service(&self, name: &str, ports: Vec<ServicePort>) -> Object {
+        let service = Service {
+            metadata: self.meta(name),
+            spec: Some(self.service_spec(Backends::Pods([].into()), ports)),
+            status: None,
+        };
+        self.object(Wave::Network, &service)
+    }
+
     /// One pod at a time may be taken away. Pods that are not ready may always go: a drain must not wait for a broken one.
     pub fn budget(&self, name: &str) -> Object {
         self.budget_of(name, 1)

@@ -288,7 +288,24 @@ impl ValidatedShop {
         self.region.as_ref().is_some_and(|it| it.is_synchronous())
     }
 
-    /// Whether the shop has two regions, and this one must not serve customers.
+    /// Whether the shop has two regions that both run the gateway and the built-in services.
+    pub fn has_serving_standby(&self) -> bool {
+        self.region.as_ref().is_some_and(|it| it.has_serving_standby)
+    }
+
+    /// Whether a component has pods in a region with these settings.
+    pub fn runs_in(&self, settings: &region::Settings, component: &ComponentId) -> bool {
+        let is_built_in = |name: &str| self.services.iter().any(|it| it.name == name && it.built_in.is_some());
+        match component.0.strip_prefix("service/") {
+            Some(name) if is_built_in(name) => {
+                region::runs_built_in_services(&settings.role, settings.has_serving_standby)
+            }
+            Some(_) => settings.phase() == RegionPhase::Active,
+            None => component.0 != gateway::NAME || settings.runs_gateway(),
+        }
+    }
+
+    /// Whether the shop has two regions, and this one must not take orders itself.
     pub fn is_inactive_region(&self) -> bool {
         self.region.as_ref().is_some_and(|it| it.phase() != RegionPhase::Active)
     }

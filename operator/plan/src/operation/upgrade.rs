@@ -137,7 +137,7 @@ fn without_harmless(spec: &ShopDeploymentSpec) -> ShopDeploymentSpec {
         multi_region: spec
             .multi_region
             .clone()
-            .filter(|it| it.replication == Replication::Synchronous),
+            .filter(|it| it.replication == Replication::Synchronous || it.has_serving_standby()),
         observability: Observability {
             mode: spec.observability.mode,
             traces: spec.observability.traces.clone(),

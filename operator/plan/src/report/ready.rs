@@ -69,11 +69,12 @@ pub fn decide(facts: &Facts, before: Option<&Condition>) -> Ready {
         return no(SUSPENDED, "every workload is scaled to zero; the data is kept".into());
     }
     if let Some(region) = shop.region.as_ref().filter(|_| shop.is_inactive_region()) {
-        let message = format!(
-            "region {} is {:?}, and serves no customers",
-            region.own.name,
-            region.phase()
-        );
+        let effect = if region.runs_gateway() {
+            "takes no orders itself"
+        } else {
+            "serves no customers"
+        };
+        let message = format!("region {} is {:?}, and {effect}", region.own.name, region.phase());
         return no(REGION_INACTIVE, message);
     }
     match &facts.seen.synthetic_order {

@@ -65,7 +65,11 @@ pub(crate) async fn attempt(
             error = wait_until_lost(primary, credentials, process) => return Err(error),
         }
     }
-    within(ANSWER_TIMEOUT, limit(&mut connection, timeouts)).await?;
+    // A standby has received the limits from its primary.
+    let in_recovery = sqlx::query_scalar::<_, bool>(crate::promotion::IN_RECOVERY);
+    if !(timeouts.accepts_standby && within(ANSWER_TIMEOUT, in_recovery.fetch_one(&mut connection)).await?) {
+        within(ANSWER_TIMEOUT, limit(&mut connection, timeouts)).await?;
+    }
     connection.close().await?;
     Ok(Attempt::Migrated)
 }

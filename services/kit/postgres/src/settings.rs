@@ -37,6 +37,8 @@ pub struct Timeouts {
     pub connections: u32,
     /// How long to wait for the standby region at the replication barrier. `None` means that there is no barrier.
     pub barrier: Option<Duration>,
+    /// Whether migrations accept a standby that already has them.
+    pub accepts_standby: bool,
 }
 
 /// A database without shards: `catalog`, `payments` or `analytics`.
@@ -109,6 +111,7 @@ impl Default for Timeouts {
             statement: Duration::from_secs(5),
             connections: 8,
             barrier: None,
+            accepts_standby: false,
         }
     }
 }
@@ -123,6 +126,7 @@ impl Timeouts {
         Some(Self {
             connections,
             barrier: env.parsed_or(env::REPLICATION_BARRIER, false)?.then_some(BARRIER),
+            accepts_standby: env.parsed_or(env::SERVING_STANDBY, false)?,
             ..Self::default()
         })
     }

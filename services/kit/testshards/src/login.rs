@@ -16,6 +16,7 @@ pub(crate) const TIMEOUTS: Timeouts = Timeouts {
     statement: TIMEOUT,
     connections: 4,
     barrier: None,
+    accepts_standby: false,
 };
 
 pub(crate) fn credentials(database: &str) -> Credentials {

@@ -15,14 +15,17 @@ pub fn http_client(tls: Option<&Tls>) -> reqwest::ClientBuilder {
 }
 
 /// For servers outside the shop, by the proxy of `HTTPS_PROXY` if there is one. It follows no redirect.
-#[allow(clippy::disallowed_methods)]
 pub fn public_http_client(more_authorities: &str) -> std::io::Result<reqwest::Client> {
+    let builder = public_http_builder(more_authorities)?;
+    builder.build().map_err(std::io::Error::other)
+}
+
+/// The same for a caller that has further settings.
+#[allow(clippy::disallowed_methods)]
+pub fn public_http_builder(more_authorities: &str) -> std::io::Result<reqwest::ClientBuilder> {
     let config = config::public_client_config(more_authorities).map_err(std::io::Error::other)?;
     let client = reqwest::Client::builder().redirect(reqwest::redirect::Policy::none());
-    client
-        .tls_backend_preconfigured(config)
-        .build()
-        .map_err(std::io::Error::other)
+    Ok(client.tls_backend_preconfigured(config))
 }
 
 pub fn plain_http_client() -> reqwest::Client {

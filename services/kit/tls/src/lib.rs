@@ -10,7 +10,8 @@ mod external;
 
 pub use body::{BodyError, read_body};
 pub use clients::{
-    amqp_config, http_client, plain_http_client, postgres_options, public_http_client, redis_address, scheme,
+    amqp_config, http_client, plain_http_client, postgres_options, public_http_builder, public_http_client,
+    redis_address, scheme,
 };
 pub use config::{crypto_provider, public_client_config, signing_key};
 

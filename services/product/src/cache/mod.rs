@@ -26,12 +26,15 @@ use rand::RngExt;
 use shop_kit_postgres::StoreError;
 use single_flight::SingleFlight;
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 use std::time::{Duration, Instant};
 
 /// What a longer load found is not cached.
 const MAX_LOAD: Duration = Duration::from_secs(20);
 /// Of what does not exist.
 const ABSENT_TTL: Duration = Duration::from_secs(30);
+/// Of everything in a standby region, where no worker writes changes to the cache.
+const STANDBY_TTL: Duration = Duration::from_secs(5);
 
 /// What is cached.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -52,6 +55,7 @@ pub struct Cache {
     local: Arc<LocalCache>,
     loads: Arc<SingleFlight<Entry>>,
     metrics: CacheMetrics,
+    is_in_standby: Arc<AtomicBool>,
 }
 
 impl Kind {
@@ -81,7 +85,26 @@ impl Cache {
             local: Arc::default(),
             loads: Arc::default(),
             metrics,
+            is_in_standby: Arc::default(),
         }
+    }
+
+    /// Whether the catalogue may be the copy of a standby region, whose entries must expire soon.
+    pub fn is_in_standby(&self) -> bool {
+        self.is_in_standby.load(Relaxed)
+    }
+
+    pub fn set_in_standby(&self, is_in_standby: bool) {
+        self.is_in_standby.store(is_in_standby, Relaxed);
+    }
+
+    fn ttl(&self, kind: Kind, entry: &Entry) -> Duration {
+        let longest = if self.is_in_standby() {
+            STANDBY_TTL
+        } else {
+            Duration::MAX
+        };
+        ttl(kind, entry).min(longest)
     }
 
     /// The entry of `key`, or what `load` finds.
@@ -167,7 +190,7 @@ impl Cache {
         // A load in progress may have read the old version: new readers must not wait for it.
         self.loads.forget(&name);
         self.put_local(kind, &name, entry, Instant::now());
-        redis.put_newer(&name, entry, ttl(kind, entry)).await.map(drop)
+        redis.put_newer(&name, entry, self.ttl(kind, entry)).await.map(drop)
     }
 
     /// Ids that never existed stay out, or requests with random ids would push out the products that are wanted.
@@ -181,7 +204,7 @@ impl Cache {
         let Some(redis) = self.redis.as_ref().filter(|_| begun.elapsed() <= MAX_LOAD) else {
             return entry;
         };
-        let newer = redis.put_newer(name, &entry, ttl(kind, &entry)).await;
+        let newer = redis.put_newer(name, &entry, self.ttl(kind, &entry)).await;
         newer.ok().flatten().unwrap_or(entry)
     }
 }
@@ -196,4 +219,18 @@ fn ttl(kind: Kind, entry: &Entry) -> Duration {
     let never_existed = entry.body.is_none() && entry.version == 0;
     let ttl = if never_existed { ABSENT_TTL } else { kind.ttl() };
     ttl.mul_f64(rand::rng().random_range(0.9..1.1))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_standby_region_keeps_a_product_only_for_seconds() {
+        let cache = Cache::new(None, CacheMetrics::new(&prometheus::Registry::new()).unwrap());
+        let ttl = || cache.ttl(Kind::Product, &Entry::found(1, "{}"));
+        assert!(ttl() > MAX_LOAD);
+        cache.set_in_standby(true);
+        assert_eq!(ttl(), STANDBY_TTL);
+    }
 }

@@ -57,8 +57,9 @@ pub async fn show(
         }
     };
     let answer = public.json(entry.body.ok_or_else(|| no_product(id))?, CACHED_SECONDS);
-    // A replica may be behind the changes that the edge cache has heard of.
-    let kept = public.until_changed(&[id], down.map_or(EDGE_SECONDS, |_| CACHED_SECONDS));
+    // A replica or a standby region may be behind the changes that the edge cache has heard of.
+    let may_be_behind = down.is_some() || cache.is_in_standby();
+    let kept = public.until_changed(&[id], if may_be_behind { CACHED_SECONDS } else { EDGE_SECONDS });
     Ok((kept, down.map(|_| Degradation::Uncached.header()), answer).into_response())
 }
 

@@ -88,6 +88,7 @@ impl StandbySet {
             statement: STATEMENT_TIMEOUT,
             connections: CONNECTIONS,
             barrier: None,
+            accepts_standby: false,
         };
         let (tier, credentials) = (
             format!("postgres/{}/replica", credentials.database),

@@ -24,6 +24,7 @@ fn pool_at(server: &Postgres, credentials: &Credentials) -> Pool {
         statement: TIMEOUT,
         connections: 1,
         barrier: None,
+        accepts_standby: false,
     };
     Pool::lazy("postgres/replica", &address, credentials, timeouts)
 }

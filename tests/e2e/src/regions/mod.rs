@@ -3,16 +3,15 @@
 
 mod witness;
 
-pub use witness::Isolation;
-
+use crate::pod::is_ready;
 use crate::status::{condition, summary};
 use crate::{Shop, TIMEOUT, eventually};
 use anyhow::{Context, ensure};
-use k8s_openapi::api::core::v1::Secret;
+use k8s_openapi::api::core::v1::{Pod, Secret};
 use kube::api::{ObjectMeta, PostParams};
 use rcgen::{BasicConstraints, CertificateParams, CertifiedIssuer, IsCa, KeyPair};
 use serde_json::{Value, json};
-use shop_api::condition::{RECONCILING, REGION_REPLICATING};
+use shop_api::condition::{DEGRADED, RECONCILING, REGION_REPLICATING};
 use shop_api::region::{REGION_ANNOTATION, RegionPhase};
 use shop_contract::port::LINK_PEER;
 
@@ -58,7 +57,10 @@ impl Regions {
     }
 
     fn section(&self, port: u16) -> Value {
-        let region = |name, shop| json!({"name": name, "address": address(shop), "port": port});
+        let region = |name, shop: &Shop| {
+            let gateway = format!("http://{}-gateway.{}.svc", shop.name, shop.namespace());
+            json!({"name": name, "address": address(shop), "port": port, "gatewayUrl": gateway})
+        };
         json!({"multiRegion": {
             "regions": [region("east", &self.east), region("west", &self.west)],
             "preferredRegion": "east",
@@ -126,6 +128,24 @@ impl Regions {
     pub async fn repair_link(&self) {
         for shop in [&self.east, &self.west] {
             shop.edit(self.section(LINK_PEER)).await;
+        }
+    }
+
+    /// Waits until a drill could start: both regions have settled, have only ready pods, and report no degradation.
+    pub async fn until_healthy(&self) {
+        self.settle().await;
+        for shop in [&self.east, &self.west] {
+            eventually(TIMEOUT, format!("{} is healthy", shop.namespace()), || async {
+                let found = shop.get().await?;
+                let is_degraded = condition(&found, DEGRADED).is_none_or(|it| it.status != "False");
+                let is_seen = found.status.as_ref().and_then(|it| it.observed_generation) == found.metadata.generation;
+                ensure!(is_seen && !is_degraded, "{}", summary(&found));
+                let pods = shop.pods(LINK_PODS).await?;
+                let is_staying = |pod: &Pod| pod.metadata.deletion_timestamp.is_none() && is_ready(pod);
+                ensure!(pods.iter().all(is_staying), "the link is being updated");
+                Ok(())
+            })
+            .await;
         }
     }
 

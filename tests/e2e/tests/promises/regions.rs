@@ -1,19 +1,22 @@
-//! A running shop gains a standby region, is evacuated to it and back under load, fails over by hand and
-//! automatically, gets its standby back after each failover, and drops the region.
+//! A running shop gains a passive standby region, is evacuated to it under load, and fails over by hand. The standby then
+//! serves customers, both region drills pass, and the shop fails back and drops the region.
 #![allow(clippy::unwrap_used)] // Test code may stop at the first surprise.
 
 use anyhow::ensure;
+use futures::FutureExt;
 use kube::ResourceExt;
 use serde_json::json;
 use shop_api::condition::{READY, REGION_INACTIVE, REGION_REDUNDANT, STALLED, VALID};
 use shop_api::region::RegionPhase;
 use shop_client::payment_token::PAYS;
-use shop_contract::api::REGION_HEALTH;
+use shop_contract::api::{PRODUCTS, REGION_HEALTH};
 use shop_e2e::catalogue::PRODUCT;
 use shop_e2e::customers::BackgroundOrders;
 use shop_e2e::fixture::alone;
-use shop_e2e::regions::{Isolation, Regions, until_phase};
+use shop_e2e::operator::Operator;
+use shop_e2e::regions::{Regions, until_phase};
 use shop_e2e::{Customer, SOON, Shop, TIMEOUT, eventually, ledger};
+use std::panic::{AssertUnwindSafe, resume_unwind};
 use std::time::Instant;
 use uuid::Uuid;
 
@@ -45,12 +48,18 @@ async fn evacuate(from: &Shop, to: &Shop, command: &str, customer: &Customer) ->
     from.plugin(&["region", command, "--yes", "--timeout=5m"])
         .await
         .unwrap();
-    let (handed_over, mut orders) = (begun.elapsed(), load.stop().await);
+    let handed_over = begun.elapsed();
+    let (last, reopened) = (buy_in(to, customer).await, begun.elapsed());
+    let mut orders = load.stop().await;
     assert!(!orders.is_empty(), "no order was placed during the evacuation");
-    assert_eq!(from.pod_names(SERVICES).await, Vec::<String>::new());
-    orders.extend([first, buy_in(to, customer).await]);
-    let (count, reopened) = (orders.len(), begun.elapsed());
-    eprintln!("{command}: {count} orders, handed over after {handed_over:.0?}, next order after {reopened:.0?}");
+    orders.extend([first, last]);
+    // An order's ID begins with the millisecond of its creation.
+    let mut times = Vec::from_iter(orders.iter().map(|it| it.as_u128() >> 80));
+    times.sort_unstable();
+    let pause = times.windows(2).map(|pair| pair[1] - pair[0]).max().unwrap();
+    eprintln!(
+        "{command}: handed over after {handed_over:.0?}, next order after {reopened:.0?}, longest pause {pause} ms"
+    );
     orders
 }
 
@@ -59,19 +68,24 @@ async fn has_order(shop: &Shop, order: Uuid) -> bool {
     shop.plugin(&["psql", "orders-0", "--", "-qAtc", &query]).await.unwrap() == "1"
 }
 
-/// Waits until the check that DNS would make gets this status.
+async fn status_of(shop: &Shop, path: &str) -> anyhow::Result<u16> {
+    let url = format!("{}{path}", shop.gateway().await?.address);
+    Ok(shop_kit_tls::plain_http_client()
+        .get(url)
+        .send()
+        .await?
+        .status()
+        .as_u16())
+}
+
+/// Waits until the check that DNS would make gets this status. A forwarded check that times out counts as 503.
 async fn until_health(shop: &Shop, status: u16) {
-    let http = shop_kit_tls::plain_http_client();
-    eventually(
-        SOON,
-        format!("the health of {} is {status}", shop.namespace()),
-        || async {
-            let address = shop.gateway().await?.address;
-            let answer = http.get(format!("{address}{REGION_HEALTH}")).send().await?;
-            ensure!(answer.status() == status, "{answer:?}");
-            Ok(())
-        },
-    )
+    let what = format!("the health of {} is {status}", shop.namespace());
+    eventually(TIMEOUT, what, || async {
+        let found = status_of(shop, REGION_HEALTH).await?;
+        ensure!(found == status || (found, status) == (504, 503), "{found}");
+        Ok(())
+    })
     .await;
 }
 
@@ -87,90 +101,99 @@ async fn assert_only_the_local_standby_is_synchronous(shop: &Shop) {
     .await;
 }
 
-/// The link is cut, so the first region keeps selling and does not notice that it has been replaced.
+/// The west is active. The link is cut, so it keeps selling and does not notice that it has been replaced.
 async fn fail_over(regions: &Regions, customer: &Customer, orders: &mut Vec<Uuid>) {
     let Regions { east, west } = regions;
     regions.cut_link().await;
-    let unreplicated = buy_in(east, customer).await;
-    let refusal = east.plugin(&["region", "evacuate", "--yes"]).await.unwrap_err();
+    let unreplicated = buy_in(west, customer).await;
+    let refusal = west.plugin(&["region", "evacuate", "--yes"]).await.unwrap_err();
     assert!(
-        refusal.to_string().contains("region west cannot be reached"),
+        refusal.to_string().contains("region east cannot be reached"),
         "{refusal}"
     );
-    let refusal = west.plugin(&["region", "failover", "--yes"]).await.unwrap_err();
+    let refusal = east.plugin(&["region", "failover", "--yes"]).await.unwrap_err();
     assert!(
         refusal
             .to_string()
-            .contains("the newest commit in region west is from 20"),
+            .contains("the newest commit in region east is from 20"),
         "{refusal}"
     );
     let failover = ["region", "failover", "--accept-data-loss", "--yes", "--timeout=5m"];
-    west.plugin(&failover).await.unwrap();
-    orders.push(buy_in(west, customer).await);
+    east.plugin(&failover).await.unwrap();
+    orders.push(buy_in(east, customer).await);
 
     regions.repair_link().await;
-    east.until_condition(STALLED, "True", &["RegionFenced"]).await;
+    west.until_condition(STALLED, "True", &["RegionFenced"]).await;
     eventually(TIMEOUT, "the fenced region is read-only", || async {
-        let is_standby = east.plugin(&["psql", "orders-0", "--", "-qAtc", "select pg_is_in_recovery()"]);
-        ensure!(is_standby.await? == "t" && east.pod_names(SERVICES).await.is_empty());
+        let is_standby = west.plugin(&["psql", "orders-0", "--", "-qAtc", "select pg_is_in_recovery()"]);
+        ensure!(is_standby.await? == "t" && west.pod_names(SERVICES).await.is_empty());
         Ok(())
     })
     .await;
-    assert!(has_order(east, unreplicated).await && !has_order(west, unreplicated).await);
+    assert!(has_order(west, unreplicated).await && !has_order(east, unreplicated).await);
 
-    east.plugin(&["region", "rebuild", "--yes", "--timeout=5m"])
+    west.plugin(&["region", "rebuild", "--yes", "--timeout=5m"])
         .await
         .unwrap();
     regions.settle().await;
-    assert!(!has_order(east, unreplicated).await && has_order(east, *orders.last().unwrap()).await);
+    assert!(!has_order(west, unreplicated).await && has_order(west, *orders.last().unwrap()).await);
 }
 
-/// The west is active. It outlives the loss of its standby, is replaced while it keeps taking checkouts, and rejoins.
-async fn fail_over_automatically(regions: &Regions, customer: &Customer, orders: &mut Vec<Uuid>) {
+/// Returns the timeline. The bounds are generous, because speed is a matter for the benchmarks.
+async fn drill(shop: &Shop, action: &str, bound: &str, duration: &str) -> anyhow::Result<String> {
+    let (bound, duration) = (format!("--bound={bound}"), format!("--for={duration}"));
+    let run = [
+        "drill", "run", action, &bound, &duration, "--rate=1", "--yes", "--watch",
+    ];
+    shop.plugin(&run).await
+}
+
+/// The east is active, and the west serves customers too. The east outlives a cut link, during which the west still shows
+/// the catalogue.
+async fn cut_the_link(regions: &Regions, customer: &Customer, orders: &mut Vec<Uuid>) {
     let Regions { east, west } = regions;
-    regions.make_synchronous(WITNESS).await;
-    regions.until_redundant().await;
-    let at_west = customer.at(&west.gateway().await.unwrap());
-    let load = BackgroundOrders::start(&[at_west], PRODUCT, |_| PAYS);
-
-    let (isolation, begun) = (Isolation::of(east).await, Instant::now());
     orders.push(buy_in(west, customer).await);
-    eprintln!("standby lost: next order after {:.1?}", begun.elapsed());
-    west.until_condition(REGION_REDUNDANT, "False", &[]).await;
     until_health(west, 200).await;
-    drop(isolation);
-    regions.until_redundant().await;
-    orders.push(buy_in(west, customer).await);
+    let refusal = drill(west, "regionCut", "20s", "30s").await.unwrap_err();
+    assert!(refusal.to_string().contains("only in the active region"), "{refusal}");
+    let meanwhile = async {
+        until_health(west, 503).await;
+        // Nobody has asked for this page before, so no cache has it.
+        assert_eq!(status_of(west, &format!("{PRODUCTS}?limit=7")).await.unwrap(), 200);
+        until_health(east, 200).await;
+    };
+    let (timeline, ()) = tokio::join!(drill(east, "regionCut", "20s", "30s"), meanwhile);
+    eprintln!("{}", timeline.unwrap());
+}
 
-    let (isolation, begun) = (Isolation::of(west).await, Instant::now());
-    until_phase(east, RegionPhase::Active).await;
-    let promoted = begun.elapsed();
-    orders.push(buy_in(east, customer).await);
-    eprintln!(
-        "region lost: promoted after {promoted:.0?}, next order after {:.0?}",
-        begun.elapsed()
+/// The east is replaced while it keeps taking checkouts, then forwards them to its successor, and rejoins.
+async fn lose_the_active_region(regions: &Regions, customer: &Customer, orders: &mut Vec<Uuid>) {
+    let Regions { east, west } = regions;
+    let (at_east, pods) = (
+        customer.at(&east.gateway().await.unwrap()),
+        west.pod_names(SERVICES).await,
     );
-    let refusal = customer.at(&west.gateway().await.unwrap()).buy().await.unwrap_err();
-    assert!(refusal.to_string().contains("503"), "{refusal}");
-    tokio::join!(until_health(west, 503), until_health(east, 200));
-    drop(isolation);
-    let begun = Instant::now();
-    orders.extend(load.stop().await);
-    until_phase(west, RegionPhase::Standby).await;
-    regions.until_redundant().await;
-    eprintln!("region returned: protected again after {:.0?}", begun.elapsed());
+    let load = BackgroundOrders::start(std::slice::from_ref(&at_east), PRODUCT, |_| PAYS);
+    let meanwhile = async {
+        until_phase(west, RegionPhase::Active).await;
+        let refusal = at_east.buy().await.unwrap_err();
+        assert!(refusal.to_string().contains("503"), "{refusal}");
+        tokio::join!(until_health(east, 503), until_health(west, 200));
+        load.stop().await
+    };
+    let drilled = async { eprintln!("{}", drill(east, "regionLoss", "59s", "60s").await.unwrap()) };
+    orders.extend(tokio::join!(drilled, meanwhile).1);
+    assert_eq!(west.pod_names(SERVICES).await, pods, "the takeover has replaced a pod");
     let order = buy_in(east, customer).await;
     orders.push(order);
-    eventually(SOON, "the rebuilt region replays new orders", || async {
-        ensure!(has_order(west, order).await);
-        Ok(())
-    })
-    .await;
+    until_phase(east, RegionPhase::Standby).await;
+    regions.until_redundant().await;
+    assert!(has_order(east, order).await);
 }
 
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "needs a cluster"]
-async fn a_shop_is_evacuated_to_its_standby_region_and_back_and_then_fails_over() {
+async fn a_shop_is_evacuated_fails_over_and_passes_the_region_drills() {
     let test = async |east: Shop| {
         east.comes_up().await;
         let storefront = east.storefront().await;
@@ -187,22 +210,42 @@ async fn a_shop_is_evacuated_to_its_standby_region_and_back_and_then_fails_over(
         assert_eq!(west.pod_names(SERVICES).await, Vec::<String>::new());
         eprintln!("{}", west.plugin(&["region", "status"]).await.unwrap());
 
-        for (from, to, command) in [(east, west, "evacuate"), (west, east, "failback")] {
-            orders.extend(evacuate(from, to, command, &customer).await);
-            audit(to, &orders).await;
-            regions.settle().await;
-            assert_only_the_local_standby_is_synchronous(to).await;
-        }
+        orders.extend(evacuate(east, west, "evacuate", &customer).await);
+        audit(west, &orders).await;
+        regions.settle().await;
+        assert_only_the_local_standby_is_synchronous(west).await;
+        assert_eq!(east.pod_names(SERVICES).await, Vec::<String>::new());
 
         fail_over(&regions, &customer, &mut orders).await;
+        audit(east, &orders).await;
+
+        regions.make_synchronous(WITNESS).await;
+        let operator = Operator::of(&east.cluster).await;
+        let shops = format!("drills.shops={{default/demo,{}/tiny,{WEST}/tiny}}", east.namespace());
+        operator.upgrade_with(&shops).await;
+        let drills = async {
+            regions.until_redundant().await;
+            regions.until_healthy().await;
+            cut_the_link(&regions, &customer, &mut orders).await;
+            regions.until_healthy().await;
+            lose_the_active_region(&regions, &customer, &mut orders).await;
+        };
+        let drilled = AssertUnwindSafe(drills).catch_unwind().await;
+        // The chart must not keep a namespace that is gone.
+        operator.roll_back().await;
+        drilled.unwrap_or_else(|panic| resume_unwind(panic));
         audit(west, &orders).await;
 
-        fail_over_automatically(&regions, &customer, &mut orders).await;
+        regions.until_healthy().await;
+        orders.extend(evacuate(west, east, "failback", &customer).await);
         audit(east, &orders).await;
+        regions.settle().await;
+        assert_only_the_local_standby_is_synchronous(east).await;
 
         // The same edits reach both clusters, as reverts in Git do.
         for shop in [east, west] {
-            shop.edit(json!({"multiRegion": {"replication": "Asynchronous"}})).await;
+            shop.edit(json!({"multiRegion": {"replication": "Asynchronous", "standby": null}}))
+                .await;
             shop.until_condition(REGION_REDUNDANT, "False", &["Asynchronous"]).await;
             shop.edit(json!({"multiRegion": null})).await;
         }
@@ -216,7 +259,11 @@ async fn a_shop_is_evacuated_to_its_standby_region_and_back_and_then_fails_over(
             Ok(())
         })
         .await;
-        assert_eq!(west.pod_names(SERVICES).await, Vec::<String>::new());
+        eventually(SOON, "the passive standby stops its services", || async {
+            ensure!(west.pod_names(SERVICES).await.is_empty());
+            Ok(())
+        })
+        .await;
         for namespace in [WEST, WITNESS] {
             west.cluster.begin_to_delete_namespace(namespace).await;
         }

@@ -75,6 +75,7 @@ pub(super) fn validate(shop: &ShopDeployment, context: &Context, problems: &mut 
         image: context.image(None, names::OPERATOR),
         resources: compute::resources(context, &field, &spec.link.resources, LINK, problems).0,
         synchronous,
+        has_serving_standby: spec.has_serving_standby(),
     })
 }
 

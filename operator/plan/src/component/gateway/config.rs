@@ -3,7 +3,7 @@
 
 use super::{
     authorization, client_address, cluster, compression, cors, edge, health, host, overload, pictures, rate_limit,
-    reply, route, storefront, telemetry, tls,
+    region, reply, route, storefront, telemetry, tls,
 };
 use crate::component::observability::sampling;
 use crate::shop::ValidatedShop;
@@ -28,22 +28,26 @@ const AGENT: &str = "agent";
 
 /// As in a static configuration; the agent takes them apart.
 pub fn resources(shop: &ValidatedShop) -> Value {
-    let services = cluster::upstreams(shop)
-        .into_iter()
-        .map(|upstream| cluster::cluster(shop, &upstream));
+    let upstreams = cluster::upstreams(shop).into_iter();
+    let services = upstreams.map(|upstream| cluster::cluster(shop, &upstream));
+    let services = services.chain(health::region_cluster(shop));
+    let services = Vec::from_iter(services.chain(edge::changes_cluster(shop)));
+    let remote = region::clusters(shop, &services);
     let collector = sampling(shop).map(|_| telemetry::collector(shop));
     let listeners = [
         Some(http(shop)),
         shop.is_encrypted.then(|| https(shop)),
         rate_limit::listener(shop),
         Some(edge::origin(shop)),
+        region::listener(shop),
     ];
     let clusters = services
+        .into_iter()
+        .chain(remote)
         .chain(collector)
         .chain(pictures::store(shop))
         .chain(storefront::cluster(shop))
         .chain(rate_limit::cluster(shop))
-        .chain(health::region_cluster(shop))
         .chain(edge::clusters(shop));
     Value::from_iter([
         ("clusters", Value::from_iter(clusters)),

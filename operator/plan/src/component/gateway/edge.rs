@@ -5,7 +5,7 @@
 use super::cluster::{self, Upstream};
 use super::config::{self, seconds};
 use super::route::{self, set_header};
-use super::{compression, health, reply, service_policy};
+use super::{compression, health, region, reply, service_policy};
 use crate::shop::{Bytes, ValidatedShop};
 use jiff::SignedDuration;
 use serde_json::{Value, json};
@@ -115,12 +115,22 @@ fn catalogue(shop: &ValidatedShop) -> Option<Upstream<'_>> {
 }
 
 pub fn clusters(shop: &ValidatedShop) -> impl Iterator<Item = Value> {
-    let changes = catalogue(shop).map(|product| {
-        let mut changes = cluster::cluster(shop, &product);
-        (changes["name"], changes["outlier_detection"]) = (json!(CHANGES), Value::Null);
-        changes
-    });
-    upstreams(shop).map(|upstream| cache(shop, &upstream)).chain(changes)
+    upstreams(shop).map(|upstream| cache(shop, &upstream))
+}
+
+pub fn changes_cluster(shop: &ValidatedShop) -> Option<Value> {
+    let mut changes = cluster::cluster(shop, &catalogue(shop)?);
+    (changes["name"], changes["outlier_detection"]) = (json!(CHANGES), Value::Null);
+    Some(changes)
+}
+
+/// The route by which an agent learns what to purge. It always leads to the active region.
+pub fn changes(shop: &ValidatedShop) -> Option<Value> {
+    catalogue(shop)?;
+    // No customer's request comes without it.
+    let of_agent = json!({"name": SERVICE, "present_match": false});
+    let when = json!({"path": PRODUCT_CHANGES, "headers": [of_agent]});
+    Some(json!({"match": when, "route": {"cluster": CHANGES, "timeout": "0s"}}))
 }
 
 /// One for each service, so that one that hangs takes neither the others' connections nor all of Varnish's memory.
@@ -158,15 +168,11 @@ pub fn origin(shop: &ValidatedShop) -> Value {
         route["match"]["headers"] = json!([{"name": SERVICE, "string_match": {"exact": upstream.name}}]);
         route["name"] = json!(upstream.name);
         service_policy::tell(&mut route, shop, &upstream);
-        route
+        region::browsing(&route, shop, &upstream).into_iter().chain([route])
     };
-    let changes = catalogue(shop).map(|_| {
-        // No customer's request comes without it.
-        let of_agent = json!({"name": SERVICE, "present_match": false});
-        json!({"match": {"path": PRODUCT_CHANGES, "headers": [of_agent]}, "route": {"cluster": CHANGES, "timeout": "0s"}})
-    });
     // To all services: when a cache is switched on or off, the listeners do not change at one instant.
-    let routes = cluster::upstreams(shop).into_iter().map(to_service).chain(changes);
+    let routes = cluster::upstreams(shop).into_iter().flat_map(to_service);
+    let routes = routes.chain(changes(shop));
     let mut listener = config::inner("origin", GATEWAY_ORIGIN, None, routes.collect());
     listener["address"] = json!({"socket_address": {"address": LOOPBACK, "port_value": GATEWAY_ORIGIN}});
     // What the public listeners have let in is finished.

@@ -29,7 +29,7 @@ fn always_passing(path: &str) -> Value {
 
 /// A shop with one region passes the check, so that it stays in DNS when its standby region is removed. There, a custom
 /// service that already has the path keeps it.
-fn of_region(shop: &ValidatedShop) -> Option<Value> {
+pub fn of_region(shop: &ValidatedShop) -> Option<Value> {
     if shop.region.is_none() {
         let mut prefixes = shop.services.iter().flat_map(|service| &service.routes);
         let is_taken = prefixes.any(|prefix| REGION_HEALTH.starts_with(prefix.as_str()));

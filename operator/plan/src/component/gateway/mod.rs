@@ -16,6 +16,7 @@ mod pictures;
 mod pod;
 mod programming;
 mod rate_limit;
+mod region;
 mod reply;
 mod route;
 mod service_policy;
@@ -33,14 +34,16 @@ pub use crate::datastore::gateway::{NAME, View};
 use crate::digest::digest_of;
 use crate::health::{Health, State};
 use crate::names;
-use crate::object::{ComponentId, Object, Waiting};
+use crate::object::{Body, ComponentId, Object, Waiting};
 use crate::observed::Observed;
 use crate::shop::ValidatedShop;
 use k8s_openapi::api::core::v1::{ServicePort, ServiceSpec};
 use k8s_openapi::api::rbac::v1::PolicyRule;
 use k8s_openapi::apimachinery::pkg::util::intstr::IntOrString;
 pub use programming::{Programming, degradations, lacks_next_key, programming, target};
+pub use region::region_service;
 use shop_api::spec::{GatewayServiceType, IpFamilyPolicy};
+use shop_contract::forwarding::{self, Forwarding};
 use shop_contract::gateway::{MADE_FOR, RESOURCES, VERSION};
 use shop_contract::port::{GATEWAY, GATEWAY_RATE_LIMIT, GATEWAY_TLS, SERVICE_ADMIN};
 pub use storefront::PATHS as STOREFRONT_PATHS;
@@ -68,7 +71,7 @@ impl Component for Gateway {
             component: NAME,
             name: NAME.into(),
         };
-        let objects = objects(&owner);
+        let objects = objects(&owner, super::region_link::forwarding(shop, seen));
         let reason = match programming(shop, &objects, seen) {
             Programming::Pending(reason) | Programming::Silent(reason) => Some(reason),
             Programming::Done | Programming::Refused(_) | Programming::Held | Programming::Unasked => None,
@@ -94,7 +97,7 @@ impl Component for Gateway {
             Listener::new(NAME, SERVICE_ADMIN, [Caller::Monitoring, Caller::Operator]),
             Listener::new(NAME, GATEWAY_RATE_LIMIT, [Caller::Gateway]),
         ];
-        public.chain(inner).collect()
+        public.chain(inner).chain(region::callers(shop)).collect()
     }
 
     fn certificates(&self, shop: &ValidatedShop) -> Vec<Holder> {
@@ -112,7 +115,7 @@ impl Component for Gateway {
     }
 }
 
-fn objects(owner: &Owner<'_>) -> Vec<Object> {
+fn objects(owner: &Owner<'_>, forwarding: Option<Forwarding>) -> Vec<Object> {
     let (shop, name) = (owner.shop, names::gateway(&owner.shop.name));
     let (bootstrap, resources) = (
         format!("{:#}", config::bootstrap(shop)),
@@ -129,11 +132,16 @@ fn objects(owner: &Owner<'_>) -> Vec<Object> {
         (MADE_FOR, made_for),
     ];
     files.extend(tls::files().into_iter().filter(|_| shop.is_encrypted));
+    let mut files = owner.config_map(&name, &files);
+    if let (Body::Applied(files), Some(forwarding)) = (&mut files.body, forwarding) {
+        files["metadata"]["annotations"][forwarding::ANNOTATION] = forwarding.name().into();
+    }
     let mut objects = vec![
         owner.account(&name),
-        owner.config_map(&name, &files),
+        files,
         owner.service_of(&name, service_spec(owner)),
     ];
+    objects.extend(region::service(owner));
     objects.extend(owner.role(&name, rules(&name)));
     if shop.gateway.replicas.max() > 1 {
         objects.push(owner.budget(&name));

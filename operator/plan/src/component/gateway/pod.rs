@@ -11,13 +11,14 @@ use crate::component::fragment::volume::PodVolumes;
 use crate::component::fragment::{env, passwords, security};
 use crate::component::workload::Pod;
 use crate::component::{observability, service, storage};
+use crate::datastore::region::LINK;
 use crate::names::{self, key};
 use crate::quantity::millicores;
 use crate::topology::placement;
 use k8s_openapi::api::core::v1::{
     Container, EnvVar, ExecAction, Lifecycle, LifecycleHandler, PodSpec, ResourceRequirements,
 };
-use shop_contract::port::{GATEWAY, GATEWAY_ADMIN, GATEWAY_RATE_LIMIT, GATEWAY_TLS, SERVICE_ADMIN};
+use shop_contract::port::{GATEWAY, GATEWAY_ADMIN, GATEWAY_RATE_LIMIT, GATEWAY_REGION, GATEWAY_TLS, SERVICE_ADMIN};
 
 pub const CONFIG: &str = "/etc/envoy";
 /// Where the kernel has no IPv6, Envoy would not start.
@@ -71,13 +72,15 @@ fn synthetic_keys() -> String {
 fn environment(owner: &Owner<'_>, made_for: &str) -> Vec<EnvVar> {
     let shop = &owner.shop.name;
     // An EndpointSlice has the labels of its Service.
+    let link = owner.shop.has_serving_standby().then(|| format!(",{LINK}"));
     let slices = format!(
-        "{}={shop},{} in ({NAME},{},{},{})",
+        "{}={shop},{} in ({NAME},{},{},{}{})",
         names::INSTANCE,
         names::COMPONENT,
         service::NAME,
         observability::NAME,
-        storage::NAME
+        storage::NAME,
+        link.unwrap_or_default()
     );
     vec![
         env::plain("BOOTSTRAP", format!("{CONFIG}/{BOOTSTRAP}")),
@@ -125,19 +128,20 @@ fn container(owner: &Owner<'_>, volumes: &PodVolumes, made_for: &str) -> Contain
         }),
         ..LifecycleHandler::default()
     };
-    let named = [
+    let mut named = vec![
         ("http", GATEWAY),
         ("admin", SERVICE_ADMIN),
         ("rate-limit", GATEWAY_RATE_LIMIT),
-        ("https", GATEWAY_TLS),
     ];
+    named.extend(owner.shop.is_encrypted.then_some(("https", GATEWAY_TLS)));
+    named.extend(owner.shop.has_serving_standby().then_some(("region", GATEWAY_REGION)));
     Container {
         name: NAME.into(),
         image: Some(gateway.image.clone()),
         command: Some(["/bin/sh", "-ec", START_SCRIPT, "start"].map(str::to_owned).into()),
         args: Some(args.split(' ').map(str::to_owned).collect()),
         env: Some(environment(owner, made_for)),
-        ports: ports(if owner.shop.is_encrypted { &named } else { &named[..3] }),
+        ports: ports(&named),
         readiness_probe: Some(ready_often(&health(GATEWAY))),
         // A pod whose connections are all taken is not restarted for that.
         liveness_probe: Some(live(&health(SERVICE_ADMIN))),

@@ -5,11 +5,12 @@ use super::cluster::{self, Upstream};
 use super::config::{BUFFER, seconds};
 use super::config::{filter_off, fits, not};
 use super::telemetry::{self, CHECKOUT};
-use super::{compression, edge, fast_path, health, pictures, service_policy, storefront};
+use super::{compression, edge, fast_path, health, pictures, region, service_policy, storefront};
 use crate::component::observability::sampling;
 use crate::shop::ValidatedShop;
 use jiff::SignedDuration;
 use serde_json::{Value, json};
+use shop_contract::api::picture::PICTURES;
 use shop_contract::api::{INTERNAL, PRODUCT_IMPORTS, PRODUCTS};
 use std::cmp::Reverse;
 
@@ -27,24 +28,15 @@ pub fn routes(shop: &ValidatedShop) -> Vec<Value> {
         "match": {"path_separated_prefix": INTERNAL},
         "direct_response": {"status": 404},
     });
-    let (upstreams, mut prefixes) = (cluster::upstreams(shop), Vec::new());
-    for upstream in &upstreams {
-        prefixes.extend(upstream.routes.iter().map(|route| (*route, upstream)));
-    }
-    // Envoy tries one after the other: a prefix has to come before those above it, and most requests are for products.
-    prefixes.sort_by_key(|(prefix, _)| {
-        (
-            Reverse(prefix.split_terminator('/').count()),
-            *prefix != PRODUCTS,
-            *prefix,
-        )
-    });
+    let upstreams = cluster::upstreams(shop);
     let all = |(prefix, upstream): (_, &Upstream<'_>)| {
         let cached = edge::routes(shop, prefix, upstream).into_iter();
         let cached = cached.map(|route| telemetry::propagating(route, shop, upstream.service));
         let mut read = get(prefix, upstream);
         compression::enable(&mut read, prefix, upstream);
-        let direct = [read, other(prefix, upstream)].map(|route| completed(route, shop, upstream));
+        let reads = region::browsing(&read, shop, upstream).into_iter().chain([read]);
+        let direct = reads.chain([other(prefix, upstream)]);
+        let direct = direct.map(|route| completed(route, shop, upstream));
         Vec::from_iter(cached.chain(direct).map(|route| match upstream.service.built_in {
             Some(_) => route,
             None => with_large_body(route, shop),
@@ -59,9 +51,40 @@ pub fn routes(shop: &ValidatedShop) -> Vec<Value> {
         .chain(checkouts(shop, &upstreams))
         .chain(imports(shop, &upstreams))
         .chain(pictures::routes(shop))
-        .chain(prefixes.into_iter().flat_map(all))
+        .chain(prefixes(&upstreams).into_iter().flat_map(all))
         .chain(storefront::routes(shop))
         .collect()
+}
+
+/// The routes for the requests that the other region's gateway has forwarded. That gateway repeats failed reads itself.
+pub fn of_other_region(shop: &ValidatedShop) -> Vec<Value> {
+    let (upstreams, pictures) = (cluster::upstreams(shop), pictures::upstream(shop));
+    let mut routes = checkouts(shop, &upstreams);
+    routes.extend(imports(shop, &upstreams));
+    let pictures = pictures.iter().map(|upstream| (PICTURES, upstream));
+    for (prefix, upstream) in pictures.chain(prefixes(&upstreams)) {
+        let mut read = other(prefix, upstream);
+        read["match"]["headers"] = json!([fits(":method", "GET|HEAD")]);
+        routes.extend(region::browsing(&read, shop, upstream));
+        routes.push(other(prefix, upstream));
+    }
+    routes
+}
+
+/// Envoy tries one after the other: a prefix has to come before those above it, and most requests are for products.
+fn prefixes<'a, 'b>(upstreams: &'a [Upstream<'b>]) -> Vec<(&'b str, &'a Upstream<'b>)> {
+    let mut prefixes = Vec::new();
+    for upstream in upstreams {
+        prefixes.extend(upstream.routes.iter().map(|route| (*route, upstream)));
+    }
+    prefixes.sort_by_key(|(prefix, _)| {
+        (
+            Reverse(prefix.split_terminator('/').count()),
+            *prefix != PRODUCTS,
+            *prefix,
+        )
+    });
+    prefixes
 }
 
 /// Matchers that every forwarded request must satisfy. An HTTP/2 server answers any other request by resetting the stream,

@@ -1,6 +1,7 @@
 //! The link between two regions: pods that carry WAL and the regions' records over mutual TLS.
 //! See docs/decisions/standby-region.md.
 
+mod forwarding;
 mod pod;
 mod record;
 pub(crate) mod redundancy;
@@ -15,16 +16,17 @@ use crate::datastore::region::{self, LINK, RECORD, Settings, View};
 use crate::datastore::{self, Target};
 use crate::health::{Health, State};
 use crate::names;
-use crate::object::{ComponentId, Object};
+use crate::object::ComponentId;
 use crate::observed::{Observed, Seen};
 use crate::shop::ValidatedShop;
 use crate::task::SecretRef;
+pub(crate) use forwarding::forwarding;
 use k8s_openapi::api::core::v1::{ServicePort, ServiceSpec};
 use k8s_openapi::api::rbac::v1::PolicyRule;
 pub(crate) use record::{record, service_pod};
 use serde_json::json;
 use shop_api::spec::GatewayServiceType;
-use shop_contract::port::{LINK_CONTROL, LINK_PEER, LINK_REPLICATION};
+use shop_contract::port::{LINK_CONTROL, LINK_GATEWAY, LINK_PEER, LINK_REPLICATION};
 
 pub struct RegionLink(pub Settings);
 
@@ -50,7 +52,7 @@ impl Component for RegionLink {
         let mut objects = vec![
             owner.account(&name),
             owner.config_map(&name, &[(RECORD, record)]),
-            internal_service(&owner, &name, ports),
+            owner.internal_service(&name, ports),
             owner.service_of(&format!("{name}-peer"), peer_service(&owner)),
             deployment(&owner, &name, replicas(shop), pod::pod(&owner, &self.0)),
         ];
@@ -67,11 +69,15 @@ impl Component for RegionLink {
     }
 
     fn listeners(&self, _: &ValidatedShop) -> Vec<Listener> {
-        vec![
+        let mut listeners = vec![
             Listener::new(LINK, LINK_PEER, [Caller::OtherRegion]),
             Listener::new(LINK, LINK_REPLICATION, [Caller::Databases]),
             Listener::new(LINK, LINK_CONTROL, [Caller::Operator]),
-        ]
+        ];
+        if self.0.has_serving_standby {
+            listeners.push(Listener::new(LINK, LINK_GATEWAY, [Caller::Gateway]));
+        }
+        listeners
     }
 
     fn certificates(&self, shop: &ValidatedShop) -> Vec<Holder> {
@@ -116,16 +122,6 @@ fn replicas(shop: &ValidatedShop) -> u16 {
 pub(crate) fn shards(shop: &ValidatedShop) -> Vec<Shard<'_>> {
     let databases = shop.datastores.databases.iter();
     databases.flat_map(|it| Shard::all_of(shop, it)).collect()
-}
-
-/// The annotations in the spec are for the load balancer of the other Service.
-fn internal_service(owner: &Owner<'_>, name: &str, ports: Vec<ServicePort>) -> Object {
-    let service = k8s_openapi::api::core::v1::Service {
-        metadata: owner.meta(name),
-        spec: Some(owner.service_spec(Backends::Pods([].into()), ports)),
-        status: None,
-    };
-    owner.object(crate::object::Wave::Network, &service)
 }
 
 fn peer_service(owner: &Owner<'_>) -> ServiceSpec {

@@ -6,16 +6,17 @@ use crate::component::fragment::port::ports;
 use crate::component::fragment::probe::{ProbeAction, live, ready, startup};
 use crate::component::fragment::volume::PodVolumes;
 use crate::component::fragment::{env, security};
+use crate::component::gateway;
 use crate::component::postgres::credentials;
 use crate::component::workload::Pod;
-use crate::datastore::region::{CONFIG, Config, LINK, PASSWORD, Settings, ShardConfig};
+use crate::datastore::region::{CONFIG, Config, GatewayConfig, LINK, PASSWORD, Settings, ShardConfig};
 use crate::datastore::witness;
 use crate::names;
 use crate::task::SecretRef;
 use crate::topology::placement;
 use k8s_openapi::api::core::v1::{Container, PodSpec};
 use serde_json::json;
-use shop_contract::port::{LINK_CONTROL, LINK_PEER, LINK_REPLICATION, POSTGRES};
+use shop_contract::port::{GATEWAY_REGION, LINK_CONTROL, LINK_GATEWAY, LINK_PEER, LINK_REPLICATION, POSTGRES};
 
 const PEER_TLS: &str = "/etc/link/peer";
 const WITNESS: &str = "/etc/link/witness";
@@ -32,6 +33,11 @@ pub fn pod(owner: &Owner<'_>, region: &Settings) -> Pod {
         config_map: object_name(&shop.name),
         shards: Default::default(),
         witness: None,
+        gateway: region.has_serving_standby.then(|| GatewayConfig {
+            name: names::host(&shop.namespace, &names::gateway(&shop.name)),
+            host: names::host(&shop.namespace, &gateway::region_service(&shop.name)),
+            port: GATEWAY_REGION,
+        }),
     };
     let (mut volumes, mut variables) = (PodVolumes::default(), Vec::new());
     if let Some(synchronous) = &region.synchronous {
@@ -59,16 +65,18 @@ pub fn pod(owner: &Owner<'_>, region: &Settings) -> Pod {
     }
     variables.push(env::plain(CONFIG, json!(config).to_string()));
     let listens = ProbeAction::Tcp(LINK_CONTROL);
+    let mut named = vec![
+        ("peer", LINK_PEER),
+        ("replication", LINK_REPLICATION),
+        ("control", LINK_CONTROL),
+    ];
+    named.extend(region.has_serving_standby.then_some(("gateway", LINK_GATEWAY)));
     let container = Container {
         name: "link".into(),
         image: Some(region.image.clone()),
         args: Some(vec!["link".into()]),
         env: Some(variables),
-        ports: ports(&[
-            ("peer", LINK_PEER),
-            ("replication", LINK_REPLICATION),
-            ("control", LINK_CONTROL),
-        ]),
+        ports: ports(&named),
         startup_probe: Some(startup(&listens, 2)),
         readiness_probe: Some(ready(&listens)),
         liveness_probe: Some(live(&listens)),

@@ -32,7 +32,8 @@ pub fn record(shop: &ValidatedShop, region: &Settings, seen: &Observed) -> Recor
         passwords: passwords.unwrap_or_default(),
         has_leaders: shards(shop).iter().all(has_leader),
         has_datastores: has_datastores(shop, seen),
-        has_services: service_pod(seen).is_some(),
+        // The services of a standby region cannot write, and a cancelled evacuation must not wait for them.
+        has_services: region.phase() != RegionPhase::Standby && service_pod(seen).is_some(),
         has_barrier: region.is_synchronous() && !is_withdrawn && all_wait_at_barrier(seen),
         has_witness: matches!(&reading, Some(Ok(Some(ruling))) if ruling.epoch == region.role.epoch),
         lacks_ruling: reading == Some(Ok(None)),

@@ -41,6 +41,7 @@ pub fn environment(program: &Program<'_>) -> Vec<EnvVar> {
                 .map(|it| plain(env::TOKENS_SINCE, it.as_second().to_string())),
         )
         .chain(shop.has_barrier().then(|| plain(env::REPLICATION_BARRIER, "true")))
+        .chain(shop.has_serving_standby().then(|| plain(env::SERVING_STANDBY, "true")))
         .chain(user)
         .collect()
 }

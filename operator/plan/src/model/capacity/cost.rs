@@ -1,7 +1,7 @@
 //! A price list, and what a month of a shop's requests costs by it.
 
 use super::part::Part;
-use crate::datastore::region::runs_only_when_active;
+
 use crate::shop::ValidatedShop;
 use crate::topology::sizing::GI;
 use serde::Serialize;
@@ -116,10 +116,12 @@ impl Prices {
     fn of_region(&self, shop: &ValidatedShop, parts: &[Part], is_active: bool) -> Cost {
         let (hours, gi) = (if shop.suspend { 0.0 } else { HOURS }, GI as f64);
         let (mut items, mut more) = (BTreeMap::<String, f64>::new(), 0.0);
-        for part in parts
-            .iter()
-            .filter(|it| is_active || !runs_only_when_active(&it.component))
-        {
+        let mut standby = shop.region.clone().filter(|_| !is_active);
+        if let Some(region) = &mut standby {
+            region.role.phase = shop_api::region::RegionPhase::Standby;
+        }
+        let runs = |part: &&Part| standby.as_ref().is_none_or(|it| shop.runs_in(it, &part.component));
+        for part in parts.iter().filter(runs) {
             let kind = part
                 .component
                 .0

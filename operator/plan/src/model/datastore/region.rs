@@ -3,7 +3,7 @@
 
 use super::postgres::{CAUGHT_UP, FAR_BEHIND};
 use super::witness::{self, Reading, Ruling};
-use crate::object::ComponentId;
+
 use crate::task::SecretRef;
 use k8s_openapi::api::core::v1::ResourceRequirements;
 use serde::{Deserialize, Serialize};
@@ -38,6 +38,8 @@ pub struct Settings {
     pub resources: ResourceRequirements,
     /// `None` with asynchronous replication.
     pub synchronous: Option<Synchronous>,
+    /// Whether the standby region runs the gateway and the built-in services.
+    pub has_serving_standby: bool,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -68,7 +70,7 @@ pub struct Record {
     pub has_leaders: bool,
     /// Whether every datastore that the services need is serving.
     pub has_datastores: bool,
-    /// Whether any pod of a service may be running.
+    /// Whether any pod of a service may be running and writing.
     pub has_services: bool,
     /// Whether its replication is synchronous, and every service that may be running waits at the replication barrier.
     pub has_barrier: bool,
@@ -97,6 +99,19 @@ pub struct Config {
     pub shards: BTreeMap<String, ShardConfig>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub witness: Option<witness::Config>,
+    /// `None` unless the shop has a serving standby.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub gateway: Option<GatewayConfig>,
+}
+
+/// This region's gateway.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct GatewayConfig {
+    /// The name for which its certificate is valid.
+    pub name: String,
+    /// Where it takes the requests of the other region.
+    pub host: String,
+    pub port: u16,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -151,9 +166,20 @@ pub fn name_in_other_region(region: &str, member: &str) -> String {
     }
 }
 
-/// The gateway stops with the services, so that health checks keep customers away from a region that is not active.
-pub fn runs_only_when_active(component: &ComponentId) -> bool {
-    matches!(component.0.split('/').next(), Some("service" | "gateway"))
+/// Whether the built-in services run in a role. Their workers start when a database becomes writable, which only a standby
+/// delays until the other region has stopped and the queues are empty.
+pub fn runs_built_in_services(role: &RegionStatus, has_serving_standby: bool) -> bool {
+    match role.phase {
+        RegionPhase::Active => true,
+        RegionPhase::Standby | RegionPhase::TakingOver => has_serving_standby,
+        RegionPhase::Promoting => has_serving_standby && role.promoted_from_standby,
+        _ => false,
+    }
+}
+
+/// The value of `status.region.promotedFromStandby` in the phase that follows a role.
+pub fn is_promoted_from_standby(before: &RegionStatus, next: RegionPhase) -> bool {
+    next == RegionPhase::Promoting && (before.phase == RegionPhase::TakingOver || before.promoted_from_standby)
 }
 
 impl Settings {
@@ -163,6 +189,16 @@ impl Settings {
 
     pub fn is_synchronous(&self) -> bool {
         self.synchronous.is_some()
+    }
+
+    /// Whether the gateway runs in this role. In a passive standby it stops, so that health checks keep customers away. A
+    /// joining region may still have other keys for tokens than the active region.
+    pub fn runs_gateway(&self) -> bool {
+        match self.phase() {
+            RegionPhase::Active => true,
+            RegionPhase::Joining | RegionPhase::Unknown => false,
+            _ => self.has_serving_standby,
+        }
     }
 
     /// Whether the databases accept writes, or are being promoted.

@@ -11,7 +11,7 @@ use crate::component::region_link::replication::Regions;
 use crate::component::region_link::{self, service_pod};
 use crate::component::{rabbitmq, redis, service};
 use crate::datastore::postgres::{CAUGHT_UP, FAR_BEHIND};
-use crate::datastore::region::{LINK, Leader, Settings, runs_only_when_active};
+use crate::datastore::region::{LINK, Leader, Settings, is_promoted_from_standby};
 use crate::names;
 use crate::object::{ComponentId, Plan, Waiting};
 use crate::observed::Observed;
@@ -30,7 +30,7 @@ pub fn stops(shop: &ValidatedShop, component: &ComponentId) -> bool {
 }
 
 pub fn why_stopped(shop: &ValidatedShop, component: &ComponentId) -> Option<&'static str> {
-    if shop.is_inactive_region() && runs_only_when_active(component) {
+    if shop.region.as_ref().is_some_and(|it| !shop.runs_in(it, component)) {
         return Some("runs only in the active region");
     }
     rebuilds(shop, component).then_some("is stopped while this region is rebuilt")
@@ -159,6 +159,7 @@ pub fn advance(shop: &ValidatedShop, region: &Settings, seen: &Observed) -> Regi
         status.lossless_epoch = rebuild::is_lossless(shop, &facts.regions, seen).then_some(role.epoch);
     }
     status.protected_epoch = facts.protected_epoch;
+    status.promoted_from_standby = is_promoted_from_standby(&status, role.phase);
     let Regions {
         peer, leaders, witness, ..
     } = facts.regions;

@@ -238,7 +238,7 @@ impl Facts {
         let Some((peer, handover)) = offer.and_then(|peer| Some((peer, peer.handover.as_ref()?))) else {
             return match self.regions.ruling().filter(|it| it.has_promoted(self.own())) {
                 Some(ruling) => self.enter(TakingOver, ruling.epoch, None),
-                None => self.stay("this region keeps a copy of the databases, and runs no services"),
+                None => self.stay("this region keeps a copy of the databases"),
             };
         };
         let has_all = |label: &str, leader: &Leader| {
@@ -296,8 +296,12 @@ impl Facts {
         if let Some(running) = &self.running {
             return self.stay(format!("waiting for {running} to stop"));
         }
-        match self.regions.shard_without(|_, leader| self.has_mark(leader)) {
-            Some(label) => self.stay(format!("marking the last commit in {label}")),
+        if let Some(label) = self.regions.shard_without(|_, leader| self.has_mark(leader)) {
+            return self.stay(format!("marking the last commit in {label}"));
+        }
+        // After a local failover, the standby can be ahead, and Patroni rewinds it only while its source is a primary.
+        match self.regions.shard_without(|_, leader| leader.lag_bytes.is_some()) {
+            Some(label) => self.stay(format!("waiting for {label} to stream to the other region again")),
             None => self.role(Demoting, "demoting the databases"),
         }
     }

@@ -1,4 +1,5 @@
 mod rebuild;
+mod serving;
 mod simulation;
 mod synchronous;
 

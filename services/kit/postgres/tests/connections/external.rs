@@ -38,6 +38,7 @@ async fn no_connection_to_a_former_primary_is_kept() {
         statement: TIMEOUT,
         connections: 1,
         barrier: None,
+        accepts_standby: false,
     };
     let pool = Pool::lazy("postgres/catalog", &at, &credentials, timeouts);
     let mut transaction = pool.begin().await.unwrap();

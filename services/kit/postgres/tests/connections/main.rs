@@ -4,6 +4,7 @@
 mod certificates;
 mod external;
 mod logins;
+mod promotion;
 
 use shop_kit_postgres::{Pool, StoreError};
 use shop_kit_testshards::{OneDatabase, TIMEOUT};

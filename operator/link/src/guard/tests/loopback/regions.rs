@@ -160,6 +160,7 @@ fn pool(server: &Postgres) -> Pool {
         statement: TIMEOUT,
         connections: 4,
         barrier: Some(Duration::from_secs(6)),
+        accepts_standby: false,
     };
     Pool::lazy("postgres/orders/0", &Address { host, port }, &credentials, timeouts)
 }

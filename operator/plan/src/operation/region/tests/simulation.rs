@@ -2,7 +2,7 @@
 
 use super::super::roles::Facts;
 use crate::component::region_link::replication::{Problem, Regions};
-use crate::datastore::region::{Leader, Record};
+use crate::datastore::region::{Leader, Record, is_promoted_from_standby, runs_built_in_services};
 use proptest::prelude::*;
 use proptest::test_runner::TestRunner;
 use shop_api::region::Action;
@@ -40,6 +40,7 @@ struct Region {
     leaders: BTreeMap<String, Option<Leader>>,
     databases: [Database; 2],
     has_services: bool,
+    promoted_from_standby: bool,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -72,6 +73,7 @@ const ROUND: [Step; 9] = [
 
 struct World {
     regions: [Region; 2],
+    has_serving_standby: bool,
     is_linked: bool,
     acknowledged: Vec<(usize, Entry)>,
     /// Whether a person has accepted a loss of data.
@@ -84,6 +86,18 @@ struct World {
 }
 
 impl Region {
+    fn status(&self) -> shop_api::region::RegionStatus {
+        shop_api::region::RegionStatus {
+            phase: self.role.phase,
+            promoted_from_standby: self.promoted_from_standby,
+            ..Default::default()
+        }
+    }
+
+    fn can_sell(&self) -> bool {
+        self.has_services && self.databases.iter().any(|it| it.is_primary)
+    }
+
     fn regions(&self) -> Regions {
         let unreachable = Problem {
             reason: "PeerUnreachable",
@@ -100,7 +114,7 @@ impl Region {
 }
 
 impl World {
-    fn new() -> Self {
+    fn new(has_serving_standby: bool) -> Self {
         let region = |name: &str, phase| {
             let role = Record {
                 region: name.into(),
@@ -122,10 +136,12 @@ impl World {
                 leaders: SHARDS.map(|it| (it.to_owned(), None)).into(),
                 databases: [database.clone(), database],
                 has_services: false,
+                promoted_from_standby: false,
             }
         };
         Self {
             regions: [region("east", Active), region("west", Standby)],
+            has_serving_standby,
             is_linked: true,
             acknowledged: Vec::new(),
             was_forced: false,
@@ -145,7 +161,7 @@ impl World {
             Step::Decide | Step::Request(_) => self.decide(side, step),
             Step::Publish => {
                 own.published = Record {
-                    has_services: own.has_services,
+                    has_services: own.has_services && own.role.phase != Standby,
                     has_leaders: own.databases.iter().all(|it| !it.is_deleted),
                     ..own.role.clone()
                 }
@@ -153,22 +169,22 @@ impl World {
             Step::PollPeer => own.peer = self.is_linked.then(|| other.published.clone()),
             Step::PollLeaders => {
                 let is_streaming = self.is_linked && (follows(own) || follows(other));
-                let leader = |it: &Database| Leader {
+                let leader = |it: &Database, copy: &Database| Leader {
                     is_in_recovery: !it.is_primary,
                     position: it.log.len() as i64,
                     handover: it.log.iter().rev().find_map(|entry| match entry {
                         Entry::Mark(id) => Some(id.clone()),
                         _ => None,
                     }),
-                    lag_bytes: is_streaming.then_some(0),
+                    lag_bytes: (is_streaming && (!it.is_primary || it.log.starts_with(&copy.log))).then_some(0),
                     last_commit: None,
                 };
-                let leaders = SHARDS.iter().zip(&own.databases);
+                let leaders = SHARDS.iter().zip(own.databases.iter().zip(&other.databases));
                 own.leaders = leaders
-                    .map(|(name, it)| (name.to_string(), (!it.is_deleted).then(|| leader(it))))
+                    .map(|(name, (it, copy))| (name.to_string(), (!it.is_deleted).then(|| leader(it, copy))))
                     .collect();
             }
-            Step::ScaleServices => own.has_services = own.role.phase == Active,
+            Step::ScaleServices => own.has_services = runs_built_in_services(&own.status(), self.has_serving_standby),
             Step::Configure(shard) if own.role.phase == Rebuilding => {
                 let has_source = own.regions().source().is_ok_and(|it| it.epoch == own.role.epoch);
                 let database = &mut own.databases[shard];
@@ -184,7 +200,9 @@ impl World {
                 if std::mem::replace(&mut database.is_primary, is_primary) != is_primary {
                     database.log.push(Entry::Checkpoint(self.clock));
                 }
-                if let (Stopping, false, Some(handover)) = (own.role.phase, own.has_services, &own.role.handover) {
+                if let (Stopping, false, Some(handover)) = (own.role.phase, own.has_services, &own.role.handover)
+                    && own.leaders[SHARDS[shard]].as_ref().and_then(|it| it.handover.as_ref()) != Some(&handover.id)
+                {
                     database.log.push(Entry::Mark(handover.id.clone()));
                 }
             }
@@ -244,6 +262,7 @@ impl World {
         }
         self.handovers += u32::from((own.role.phase, role.phase) == (HandedOver, Standby));
         self.rebuilds += u32::from((own.role.phase, role.phase) == (Rebuilding, Standby));
+        own.promoted_from_standby = is_promoted_from_standby(&own.status(), role.phase);
         (own.role.phase, own.role.epoch, own.role.handover) = (role.phase, role.epoch, role.handover);
     }
 
@@ -254,15 +273,12 @@ impl World {
         if self.was_forced {
             return Ok(());
         }
-        prop_assert!(
-            !(east.has_services && west.has_services),
-            "both regions serve customers"
-        );
+        prop_assert!(!(east.can_sell() && west.can_sell()), "both regions serve customers");
         prop_assert!(
             self.was_rebuilt || !self.phases().contains(&Fenced),
             "a region was fenced without a failover"
         );
-        for region in self.regions.iter().filter(|it| it.has_services) {
+        for region in self.regions.iter().filter(|it| it.can_sell()) {
             let has = |(shard, order): &(usize, Entry)| region.databases[*shard].log.contains(order);
             prop_assert!(self.acknowledged.iter().all(has), "an acknowledged order is lost");
         }
@@ -302,8 +318,8 @@ fn run(actions: &'static [Action], at_the_end: impl Fn(&mut World) -> Result<(),
         failure_persistence: None,
         ..ProptestConfig::with_cases(400)
     });
-    let scenario = |steps: Vec<(usize, Step)>| {
-        let mut world = World::new();
+    let scenario = |(has_serving_standby, steps): (bool, Vec<(usize, Step)>)| {
+        let mut world = World::new(has_serving_standby);
         for (side, step) in steps {
             world.step(side, step);
             world.check()?;
@@ -311,7 +327,7 @@ fn run(actions: &'static [Action], at_the_end: impl Fn(&mut World) -> Result<(),
         world.settle()?;
         at_the_end(&mut world)
     };
-    runner.run(&steps(actions), scenario).unwrap();
+    runner.run(&(any::<bool>(), steps(actions)), scenario).unwrap();
 }
 
 #[test]
@@ -341,7 +357,7 @@ fn after_any_failovers_one_region_serves_and_the_other_is_its_standby_or_fenced(
         }
         let (phases, [east, west]) = (world.phases(), &world.regions);
         prop_assert!(
-            has_one_writer(world) && east.has_services != west.has_services,
+            has_one_writer(world) && east.can_sell() != west.can_sell(),
             "{phases:?}"
         );
         if phases.contains(&Standby) {
@@ -381,4 +397,19 @@ fn whatever_is_requested_one_region_keeps_its_data_and_a_person_can_restore_the_
         Ok(())
     });
     assert!(rebuilds.get() > 100, "only {} rebuilds ended", rebuilds.get());
+}
+
+#[test]
+fn an_evacuation_waits_for_a_standby_that_a_local_failover_has_left_ahead() {
+    use Step::*;
+    let mut world = World::new(false);
+    for step in [PollPeer, PollLeaders, Request(Action::Evacuate), Configure(0)] {
+        world.step(0, step);
+    }
+    world.step(1, Replicate(0));
+    for step in [LoseMark(0), Configure(0), Configure(1), PollLeaders, Decide] {
+        world.step(0, step);
+    }
+    world.settle().unwrap();
+    assert_eq!(world.phases(), [Standby, Active]);
 }
