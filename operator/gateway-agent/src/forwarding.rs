@@ -23,7 +23,7 @@ pub fn apply(resources: &mut Value, forwarding: Forwarding) {
             let Some(cluster) = route["route"]["cluster"].as_str().and_then(|it| has_twin.get(it)) else {
                 continue;
             };
-            if is_browsing && forwarding == Forwarding::AllButBrowsing {
+            if !forwarding.includes(is_browsing) {
                 continue;
             }
             if is_forwarded {
@@ -76,6 +76,10 @@ mod tests {
     #[test]
     fn a_request_is_forwarded_at_most_once() {
         assert_eq!(targets(Forwarding::Nothing), ["product order edge"; 2]);
+        assert_eq!(
+            targets(Forwarding::named("OnlyBrowsing")),
+            ["remote-product order edge", "503 order edge"]
+        );
         assert_eq!(
             targets(Forwarding::AllButBrowsing),
             ["product remote-order edge", "product 503 edge"]

@@ -16,6 +16,7 @@ pub const REMOTE: &str = "remote-";
 pub enum Forwarding {
     #[default]
     Nothing,
+    OnlyBrowsing,
     AllButBrowsing,
     All,
 }
@@ -24,14 +25,24 @@ impl Forwarding {
     pub fn name(self) -> &'static str {
         match self {
             Self::Nothing => "Nothing",
+            Self::OnlyBrowsing => "OnlyBrowsing",
             Self::AllButBrowsing => "AllButBrowsing",
             Self::All => "All",
         }
     }
 
+    pub fn includes(self, is_browsing: bool) -> bool {
+        match self {
+            Self::Nothing => false,
+            Self::OnlyBrowsing => is_browsing,
+            Self::AllButBrowsing => !is_browsing,
+            Self::All => true,
+        }
+    }
+
     /// A name from a later release counts as `All`, because only the active region forwards nothing.
     pub fn named(name: &str) -> Self {
-        let known = [Self::Nothing, Self::AllButBrowsing];
+        let known = [Self::Nothing, Self::OnlyBrowsing, Self::AllButBrowsing];
         known.into_iter().find(|it| it.name() == name).unwrap_or(Self::All)
     }
 }

@@ -29,6 +29,8 @@ use uuid::Uuid;
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(1);
 const ANSWER_TIMEOUT: Duration = Duration::from_secs(10);
 const LEFT_OUT_FOR: Duration = Duration::from_secs(5);
+/// In bytes. The largest response is a page of 100 orders, each with less than a kilobyte.
+const RESPONSE_LIMIT: usize = 1 << 20;
 /// Requests beside the measurement.
 const AT_ONCE: usize = 4;
 
@@ -102,9 +104,7 @@ impl Customers {
         let port = if all.tls.is_some() { GATEWAY_TLS } else { GATEWAY };
         let url = format!("{}://{}:{port}", scheme(all.tls.as_ref()), host(world));
         let shop = Client::new(shop_kit_tls::plain_http_client(), &url);
-        let shop = shop
-            .with_response_limit(shop_client::SYNTHETIC_RESPONSE_LIMIT)
-            .with_synthetic_key(key);
+        let shop = shop.with_response_limit(RESPONSE_LIMIT).with_synthetic_key(key);
         for shard in access.shard_map.shards.iter().map(|shard| shard.index) {
             // Others than the operator's, whose orders would count as doubled.
             let customer = customer_of(&access.shard_map, shard, &format!("{key}/drill"));

@@ -3,6 +3,7 @@
 //! A server lives as long as the value, or, for `shared()`, as long as the test process; it ends with it also after a
 //! panic or a kill. Each server has its own loopback address, its own folder and its own password. Only for tests.
 
+pub mod delay;
 mod guard;
 mod place;
 mod postgres;

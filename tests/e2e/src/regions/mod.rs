@@ -1,6 +1,8 @@
 //! Two regions of a shop. Two namespaces stand for the two clusters: each has its own ShopDeployment, certificate authority
-//! and datastores, and they communicate only through their links.
+//! and datastores, and they communicate only through their links, with a round trip of 60 ms.
 
+mod latency;
+mod wire;
 mod witness;
 
 use crate::pod::is_ready;
@@ -13,7 +15,8 @@ use rcgen::{BasicConstraints, CertificateParams, CertifiedIssuer, IsCa, KeyPair}
 use serde_json::{Value, json};
 use shop_api::condition::{DEGRADED, RECONCILING, REGION_REPLICATING};
 use shop_api::region::{REGION_ANNOTATION, RegionPhase};
-use shop_contract::port::LINK_PEER;
+use std::net::SocketAddr;
+use wire::Wire;
 
 const LINK_SECRET: &str = "region-link";
 const LINK_PODS: &str = "app.kubernetes.io/component=region-link";
@@ -21,10 +24,7 @@ const LINK_PODS: &str = "app.kubernetes.io/component=region-link";
 pub struct Regions {
     pub east: Shop,
     pub west: Shop,
-}
-
-fn address(shop: &Shop) -> String {
-    format!("{}-region-link-peer.{}.svc", shop.name, shop.namespace())
+    wire: Wire,
 }
 
 async fn create_secret(shop: &Shop, secret: Secret) {
@@ -46,26 +46,28 @@ impl Regions {
     pub async fn add_standby(east: Shop, namespace: &str) -> Self {
         east.cluster.create_namespace(namespace).await;
         let west = Shop::tiny(&east.cluster, namespace, json!({}));
-        let regions = Self { east, west };
+        let wire = Wire::between([&east, &west]).await.expect("the proxies listen");
+        let regions = Self { east, west, wire };
         regions.issue_certificates().await;
         regions.copy_secret("secrets").await;
         regions.copy_secret("secrets-in-use").await;
         regions.east.annotate(REGION_ANNOTATION, "east").await;
-        regions.east.edit(regions.section(LINK_PEER)).await;
+        regions.east.edit(regions.section()).await;
         create(&regions.west, "west", regions.east.raw_spec().await).await;
         regions
     }
 
-    fn section(&self, port: u16) -> Value {
-        let region = |name, shop: &Shop| {
+    fn section(&self) -> Value {
+        let region = |name, shop: &Shop, at: SocketAddr| {
             let gateway = format!("http://{}-gateway.{}.svc", shop.name, shop.namespace());
-            json!({"name": name, "address": address(shop), "port": port, "gatewayUrl": gateway})
+            json!({"name": name, "address": at.ip(), "port": at.port(), "gatewayUrl": gateway})
         };
+        let [east, west] = self.wire.addresses;
         json!({"multiRegion": {
-            "regions": [region("east", &self.east), region("west", &self.west)],
+            "regions": [region("east", &self.east, east), region("west", &self.west, west)],
             "preferredRegion": "east",
             "replication": "Asynchronous",
-            "link": {"secretRef": {"name": LINK_SECRET}, "serviceType": "ClusterIP"},
+            "link": {"secretRef": {"name": LINK_SECRET}, "serviceType": "NodePort"},
         }})
     }
 
@@ -74,8 +76,8 @@ impl Regions {
         let mut parameters = CertificateParams::default();
         parameters.is_ca = IsCa::Ca(BasicConstraints::Unconstrained);
         let authority = CertifiedIssuer::self_signed(parameters, key()).expect("an authority");
-        for shop in [&self.east, &self.west] {
-            let (key, parameters) = (key(), CertificateParams::new([address(shop)]).expect("a name"));
+        for (shop, at) in [&self.east, &self.west].into_iter().zip(self.wire.addresses) {
+            let (key, parameters) = (key(), CertificateParams::new([at.ip().to_string()]).expect("a name"));
             let certificate = parameters.signed_by(&key, &authority).expect("a certificate");
             let files =
                 json!({"ca.crt": authority.pem(), "tls.crt": certificate.pem(), "tls.key": key.serialize_pem()});
@@ -96,24 +98,9 @@ impl Regions {
         create_secret(&self.west, Secret { metadata, ..secret }).await;
     }
 
-    /// Points both links at a port on which nobody listens, and waits until nothing is streamed.
+    /// Also waits until both regions report that nothing is streamed.
     pub async fn cut_link(&self) {
-        let mut connected = Vec::new();
-        for shop in [&self.east, &self.west] {
-            let pods = shop.pod_names(LINK_PODS).await;
-            assert!(!pods.is_empty(), "{} has no link", shop.namespace());
-            connected.push((shop, pods));
-            shop.edit(self.section(LINK_PEER + 100)).await;
-        }
-        // During the rolling update, the status alternates between the answers of the old and the new pods.
-        for (shop, old) in connected {
-            eventually(TIMEOUT, "the link's pods are replaced", || async {
-                let pods = shop.pod_names(LINK_PODS).await;
-                ensure!(!pods.iter().any(|it| old.contains(it)), "{pods:?}");
-                Ok(())
-            })
-            .await;
-        }
+        self.wire.set_cut(true);
         for shop in [&self.east, &self.west] {
             eventually(TIMEOUT, "the link is cut", || async {
                 let region = shop.get().await?.status.and_then(|it| it.region).context("no region")?;
@@ -125,10 +112,8 @@ impl Regions {
         }
     }
 
-    pub async fn repair_link(&self) {
-        for shop in [&self.east, &self.west] {
-            shop.edit(self.section(LINK_PEER)).await;
-        }
+    pub fn repair_link(&self) {
+        self.wire.set_cut(false);
     }
 
     /// Waits until a drill could start: both regions have settled, have only ready pods, and report no degradation.

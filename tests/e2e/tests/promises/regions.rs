@@ -22,6 +22,8 @@ use uuid::Uuid;
 
 const WEST: &str = "e2e-region-west";
 const WITNESS: &str = "e2e-region-witness";
+/// Makes the test a benchmark, which repeats the drills and the failback this often, and compares round trips.
+const ROUNDS: &str = "SHOP_REGION_ROUNDS";
 const SERVICES: &str = "app.kubernetes.io/component=service";
 
 async fn database_pods(shop: &Shop) -> Vec<Option<String>> {
@@ -103,7 +105,7 @@ async fn assert_only_the_local_standby_is_synchronous(shop: &Shop) {
 
 /// The west is active. The link is cut, so it keeps selling and does not notice that it has been replaced.
 async fn fail_over(regions: &Regions, customer: &Customer, orders: &mut Vec<Uuid>) {
-    let Regions { east, west } = regions;
+    let Regions { east, west, .. } = regions;
     regions.cut_link().await;
     let unreplicated = buy_in(west, customer).await;
     let refusal = west.plugin(&["region", "evacuate", "--yes"]).await.unwrap_err();
@@ -122,7 +124,7 @@ async fn fail_over(regions: &Regions, customer: &Customer, orders: &mut Vec<Uuid
     east.plugin(&failover).await.unwrap();
     orders.push(buy_in(east, customer).await);
 
-    regions.repair_link().await;
+    regions.repair_link();
     west.until_condition(STALLED, "True", &["RegionFenced"]).await;
     eventually(TIMEOUT, "the fenced region is read-only", || async {
         let is_standby = west.plugin(&["psql", "orders-0", "--", "-qAtc", "select pg_is_in_recovery()"]);
@@ -151,7 +153,7 @@ async fn drill(shop: &Shop, action: &str, bound: &str, duration: &str) -> anyhow
 /// The east is active, and the west serves customers too. The east outlives a cut link, during which the west still shows
 /// the catalogue.
 async fn cut_the_link(regions: &Regions, customer: &Customer, orders: &mut Vec<Uuid>) {
-    let Regions { east, west } = regions;
+    let Regions { east, west, .. } = regions;
     orders.push(buy_in(west, customer).await);
     until_health(west, 200).await;
     let refusal = drill(west, "regionCut", "20s", "30s").await.unwrap_err();
@@ -168,7 +170,7 @@ async fn cut_the_link(regions: &Regions, customer: &Customer, orders: &mut Vec<U
 
 /// The east is replaced while it keeps taking checkouts, then forwards them to its successor, and rejoins.
 async fn lose_the_active_region(regions: &Regions, customer: &Customer, orders: &mut Vec<Uuid>) {
-    let Regions { east, west } = regions;
+    let Regions { east, west, .. } = regions;
     let (at_east, pods) = (
         customer.at(&east.gateway().await.unwrap()),
         west.pod_names(SERVICES).await,
@@ -194,14 +196,15 @@ async fn lose_the_active_region(regions: &Regions, customer: &Customer, orders: 
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "needs a cluster"]
 async fn a_shop_is_evacuated_fails_over_and_passes_the_region_drills() {
-    let test = async |east: Shop| {
+    let rounds: Option<u64> = std::env::var(ROUNDS).ok().map(|it| it.parse().unwrap());
+    let test = async move |east: Shop| {
         east.comes_up().await;
         let storefront = east.storefront().await;
         let customer = eventually(TIMEOUT, "a customer registers", || storefront.register()).await;
         let (mut orders, pods) = (vec![buy_in(&east, &customer).await], database_pods(&east).await);
 
         let regions = Regions::add_standby(east, WEST).await;
-        let Regions { east, west } = &regions;
+        let Regions { east, west, .. } = &regions;
         regions.settle().await;
         assert_eq!(database_pods(east).await, pods, "a database was restarted");
         assert_only_the_local_standby_is_synchronous(east).await;
@@ -224,21 +227,29 @@ async fn a_shop_is_evacuated_fails_over_and_passes_the_region_drills() {
         let shops = format!("drills.shops={{default/demo,{}/tiny,{WEST}/tiny}}", east.namespace());
         operator.upgrade_with(&shops).await;
         let drills = async {
-            regions.until_redundant().await;
-            regions.until_healthy().await;
-            cut_the_link(&regions, &customer, &mut orders).await;
-            regions.until_healthy().await;
-            lose_the_active_region(&regions, &customer, &mut orders).await;
+            for round in 0..rounds.unwrap_or(1) {
+                regions.until_redundant().await;
+                regions.until_healthy().await;
+                // An access token does not last for all rounds of a benchmark.
+                let fresh = west.gateway().await.unwrap();
+                let fresh = eventually(SOON, "a customer registers in the standby region", || fresh.register()).await;
+                let customer = if rounds.is_some() { &fresh } else { &customer };
+                if rounds.is_some() && round == 0 {
+                    orders.extend(regions.compare_round_trips(customer).await.unwrap());
+                }
+                cut_the_link(&regions, customer, &mut orders).await;
+                regions.until_healthy().await;
+                lose_the_active_region(&regions, customer, &mut orders).await;
+                audit(west, &orders).await;
+                regions.until_healthy().await;
+                orders.extend(evacuate(west, east, "failback", customer).await);
+                audit(east, &orders).await;
+            }
         };
         let drilled = AssertUnwindSafe(drills).catch_unwind().await;
         // The chart must not keep a namespace that is gone.
         operator.roll_back().await;
         drilled.unwrap_or_else(|panic| resume_unwind(panic));
-        audit(west, &orders).await;
-
-        regions.until_healthy().await;
-        orders.extend(evacuate(west, east, "failback", &customer).await);
-        audit(east, &orders).await;
         regions.settle().await;
         assert_only_the_local_standby_is_synchronous(east).await;
 
@@ -270,5 +281,6 @@ async fn a_shop_is_evacuated_fails_over_and_passes_the_region_drills() {
     };
     let spec = json!({"services": null, "postgres": {"orders": {"replicas": 1}}});
     // An evacuation is refused while a starved database does not answer in time.
-    alone().minutes(25).with_tiny_shop("region-east", spec, test).await;
+    let limit = 25 + 10 * rounds.unwrap_or(0);
+    alone().minutes(limit).with_tiny_shop("region-east", spec, test).await;
 }

@@ -6,7 +6,7 @@ use crate::datastore::postgres::FAR_BEHIND;
 use crate::datastore::region::Settings;
 use crate::observed::Observed;
 use crate::shop::ValidatedShop;
-use shop_api::region::RegionPhase::{Active, Promoting, Standby, TakingOver};
+use shop_api::region::RegionPhase::{Active, Promoting, Standby, Stopping, TakingOver};
 use shop_contract::forwarding::Forwarding;
 
 /// `None` means that the shop has no serving standby.
@@ -14,6 +14,8 @@ pub fn forwarding(shop: &ValidatedShop, seen: &Observed) -> Option<Forwarding> {
     let region = shop.region.as_ref().filter(|it| it.has_serving_standby)?;
     Some(match region.phase() {
         Active | TakingOver | Promoting => Forwarding::Nothing,
+        // The services take orders for as long as they drain, which the other region cannot do yet.
+        Stopping => Forwarding::OnlyBrowsing,
         Standby if browses(shop, region, seen) => Forwarding::AllButBrowsing,
         _ => Forwarding::All,
     })

@@ -1,19 +1,17 @@
 //! What lies between the regions: a proxy that delays WAL and can stall in each direction, and a witness in memory.
 
-use super::{SHARD, until};
+use super::SHARD;
 use crate::guard::{Stored, Witness};
 use anyhow::{Result, ensure};
 use futures::FutureExt;
 use futures::future::BoxFuture;
+use shop_kit_testbed::delay;
 use shop_plan::datastore::witness::Ruling;
 use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::Duration;
-use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::tcp::{OwnedReadHalf, OwnedWriteHalf};
 use tokio::net::{TcpListener, TcpStream};
-use tokio::sync::mpsc;
 use tokio::task::JoinSet;
-use tokio::time::{Instant, sleep_until};
 
 /// The directions in which the link carries nothing.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
@@ -91,31 +89,8 @@ impl Network {
         }
     }
 
-    /// Each chunk is delayed from its own arrival, so that the delays of successive chunks do not add up.
-    async fn carry(self: Arc<Self>, mut from: OwnedReadHalf, mut to: OwnedWriteHalf, is_stalled: fn(Cut) -> bool) {
-        let (sender, mut in_flight) = mpsc::unbounded_channel();
-        let one_way = self.one_way;
-        let receive = async move {
-            let mut buffer = vec![0; 1 << 16];
-            while let Ok(length @ 1..) = from.read(&mut buffer).await {
-                let _ = sender.send((Instant::now() + one_way, buffer[..length].to_vec()));
-            }
-        };
-        let deliver = async {
-            loop {
-                let next = in_flight.recv().await;
-                if let Some((due, _)) = &next {
-                    sleep_until(*due).await;
-                }
-                // The end of a connection does not pass a cut either.
-                until("the link is back", || !is_stalled(self.state().cut)).await;
-                let Some((_, chunk)) = next else { return };
-                if to.write_all(&chunk).await.is_err() {
-                    return;
-                }
-            }
-        };
-        tokio::join!(receive, deliver);
+    async fn carry(self: Arc<Self>, from: OwnedReadHalf, to: OwnedWriteHalf, is_stalled: fn(Cut) -> bool) {
+        delay::carry(from, to, || self.one_way, || is_stalled(self.state().cut)).await;
     }
 }
 

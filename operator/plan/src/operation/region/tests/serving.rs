@@ -41,7 +41,7 @@ fn each_role_has_its_pods_and_forwards_what_it_cannot_answer() {
         (Standby, [true, true, false], "AllButBrowsing"),
         (TakingOver, [true, true, false], "Nothing"),
         (Promoting, [true, false, false], "Nothing"),
-        (Stopping, [true, false, false], "All"),
+        (Stopping, [true, false, false], "OnlyBrowsing"),
         (Demoting, [true, false, false], "All"),
         (HandedOver, [true, false, false], "All"),
         (Fenced, [true, false, false], "All"),

@@ -202,6 +202,7 @@ impl World {
                 }
                 if let (Stopping, false, Some(handover)) = (own.role.phase, own.has_services, &own.role.handover)
                     && own.leaders[SHARDS[shard]].as_ref().and_then(|it| it.handover.as_ref()) != Some(&handover.id)
+                    && !database.log.contains(&Entry::Mark(handover.id.clone()))
                 {
                     database.log.push(Entry::Mark(handover.id.clone()));
                 }
