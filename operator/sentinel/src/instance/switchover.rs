@@ -136,7 +136,14 @@ impl<S: Surroundings> Hooks<S> {
         // A database that has started is complete.
         warn_of(self.volume.mark_finished());
         if !matches!(role, "primary" | "promoted") {
-            warn_of(move_slots::drop_after_demotion(&self.volume, async |pause| pod.sleep(pause).await).await);
+            let drop_slots = move_slots::drop_after_demotion(&self.volume, async |pause| pod.sleep(pause).await);
+            // A primary that becomes the leader of a standby region has paused the poolers, and has no successor here.
+            let resume = async {
+                if role == "standby_leader" {
+                    self.poolers.resume_all(async || pod.pooler_addresses().await).await;
+                }
+            };
+            warn_of(tokio::join!(drop_slots, resume).0);
             return;
         }
         // Patroni reports a promotion before PostgreSQL accepts writes. Each poll takes CPU time from the promotion.

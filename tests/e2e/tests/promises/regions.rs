@@ -16,8 +16,9 @@ use shop_e2e::fixture::alone;
 use shop_e2e::operator::Operator;
 use shop_e2e::regions::{Regions, until_phase};
 use shop_e2e::{Customer, SOON, Shop, TIMEOUT, eventually, ledger};
+use std::cell::Cell;
 use std::panic::{AssertUnwindSafe, resume_unwind};
-use std::time::Instant;
+use std::time::{Duration, Instant};
 use uuid::Uuid;
 
 const WEST: &str = "e2e-region-west";
@@ -44,25 +45,28 @@ async fn audit(shop: &Shop, orders: &[Uuid]) {
 
 /// Runs a command that moves the shop while the customer is ordering, and returns the acknowledged orders.
 async fn evacuate(from: &Shop, to: &Shop, command: &str, customer: &Customer) -> Vec<Uuid> {
-    let first = buy_in(from, customer).await;
-    let load = BackgroundOrders::start(&[customer.at(&from.gateway().await.unwrap())], PRODUCT, |_| PAYS);
-    let begun = Instant::now();
-    from.plugin(&["region", command, "--yes", "--timeout=5m"])
-        .await
-        .unwrap();
-    let handed_over = begun.elapsed();
-    let (last, reopened) = (buy_in(to, customer).await, begun.elapsed());
-    let mut orders = load.stop().await;
-    assert!(!orders.is_empty(), "no order was placed during the evacuation");
-    orders.extend([first, last]);
-    // An order's ID begins with the millisecond of its creation.
-    let mut times = Vec::from_iter(orders.iter().map(|it| it.as_u128() >> 80));
-    times.sort_unstable();
-    let pause = times.windows(2).map(|pair| pair[1] - pair[0]).max().unwrap();
-    eprintln!(
-        "{command}: handed over after {handed_over:.0?}, next order after {reopened:.0?}, longest pause {pause} ms"
-    );
-    orders
+    let mut acknowledged = vec![(buy_in(from, customer).await, Instant::now())];
+    let (at_old_gateway, is_over) = (customer.at(&from.gateway().await.unwrap()), Cell::new(false));
+    let ordering = async {
+        while !is_over.get() {
+            acknowledged.extend(at_old_gateway.buy().await.map(|order| (order.id, Instant::now())));
+            tokio::time::sleep(Duration::from_millis(100)).await;
+        }
+    };
+    let moving = async {
+        let run = ["region", command, "--yes", "--timeout=5m"];
+        from.plugin(&run).await.unwrap();
+        let last = (buy_in(to, customer).await, Instant::now());
+        is_over.set(true);
+        last
+    };
+    let ((), last) = tokio::join!(ordering, moving);
+    assert!(acknowledged.len() > 1, "no order was placed during the evacuation");
+    acknowledged.push(last);
+    acknowledged.sort_by_key(|(_, at)| *at);
+    let pause = acknowledged.windows(2).map(|pair| pair[1].1 - pair[0].1).max().unwrap();
+    eprintln!("{command}: the longest pause between two orders was {pause:.1?}");
+    acknowledged.into_iter().map(|(order, _)| order).collect()
 }
 
 async fn has_order(shop: &Shop, order: Uuid) -> bool {
@@ -250,7 +254,7 @@ async fn a_shop_is_evacuated_fails_over_and_passes_the_region_drills() {
         // The chart must not keep a namespace that is gone.
         operator.roll_back().await;
         drilled.unwrap_or_else(|panic| resume_unwind(panic));
-        regions.settle().await;
+        regions.until_healthy().await;
         assert_only_the_local_standby_is_synchronous(east).await;
 
         // The same edits reach both clusters, as reverts in Git do.

@@ -177,6 +177,14 @@ async fn every_pooler_is_resumed_once_and_only_one_without_a_sentinel_reconnects
 }
 
 #[tokio::test]
+async fn the_leader_of_a_standby_region_resumes_the_poolers_without_being_writable() {
+    let (fixture, hooks) = member(&[], &[]);
+    hooks.after_start("on_role_change", "standby_leader", SCOPE).await;
+    assert_eq!(commands(&fixture), ["too early 1", "too early 2", "too early 2"]);
+    assert!(hooks.surroundings.calls.take().is_empty());
+}
+
+#[tokio::test]
 async fn a_database_that_has_started_is_complete() {
     for role in ["primary", "replica"] {
         let (fixture, hooks) = member(&[], &[]);
