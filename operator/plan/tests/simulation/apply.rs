@@ -115,6 +115,7 @@ impl World {
         let mut next = self.passwords.clone().unwrap_or_else(|| Passwords {
             updated: self.now,
             rotate: wanted.rotate.clone(),
+            shared_digest: "the same in every region".into(),
             ..Passwords::default()
         });
         if wanted.step > next.step {

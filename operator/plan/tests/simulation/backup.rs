@@ -73,8 +73,10 @@ impl World {
     pub fn agent_report(&self, shard: &str) -> Option<AgentReport> {
         let contents = self.read(shard).filter(|_| self.shop.spec.backup.is_some())?;
         let is_failing = self.faults.failing_backups.contains(shard);
+        let region = self.shop.status.as_ref().and_then(|it| it.region.as_ref());
+        let suffix = region.map(|it| format!("-{}", it.name)).unwrap_or_default();
         let mut report = AgentReport {
-            place: format!("{ENDPOINT}/{BUCKET}/{NAMESPACE}/{SHOP}"),
+            place: format!("{ENDPOINT}/{BUCKET}/{NAMESPACE}/{SHOP}{suffix}"),
             is_continuous: self.has_backup(shard),
             problem: is_failing.then(|| ("StoreUnreachable".into(), "the store does not answer".into())),
             ..AgentReport::default()

@@ -67,7 +67,7 @@ impl World {
     }
 
     /// Takes the manual action that the status names, and returns whether there was one.
-    fn follow_advice(&mut self, status: &ShopDeploymentStatus) -> bool {
+    pub fn follow_advice(&mut self, status: &ShopDeploymentStatus) -> bool {
         let accepted = self.observe().accepted_spec.known().map(|it| it.spec.clone());
         let is_invalid = reason(status, STALLED) == "SpecInvalid";
         if let Some(spec) = accepted.filter(|it| is_invalid && *it != self.shop.spec) {

@@ -61,11 +61,7 @@ impl World {
     }
 
     /// Runs at the end of every tick.
-    pub fn check_data(&mut self) -> Checked {
-        let pods = &self.cluster.pods;
-        self.truth
-            .restarting
-            .retain(|name, _| !pods.get(name).is_some_and(|it| it.is_ready));
+    pub fn check_data(&self) -> Checked {
         let has_last_order = |shard: &&String| {
             let mut volumes = self.cluster.volumes_of(shard).filter_map(|it| it.contents.as_ref());
             volumes.any(|it| it.last_order == Some(self.truth.last_order))
@@ -84,7 +80,9 @@ impl World {
         let finding = claim.is_foreign.then(|| format!("{name} was deleted"));
         forbid("a volume that this shop did not create is never deleted", finding)?;
         let has_data = claim.contents.as_ref().is_some_and(|it| it.last_order.is_some());
-        let Some(database) = database_of(&claim.stateful_set).filter(|_| has_data) else {
+        // Only a region without the acknowledged orders has no shard that serves.
+        let is_copy = self.region.is_some() && self.truth.serving.is_empty();
+        let Some(database) = database_of(&claim.stateful_set).filter(|_| has_data && !is_copy) else {
             return Ok(());
         };
         let finding = self

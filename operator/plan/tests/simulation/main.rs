@@ -13,6 +13,7 @@ mod observe;
 mod planner;
 mod postgres;
 mod reconcile;
+mod regions;
 mod regressions;
 mod scenario;
 mod search;

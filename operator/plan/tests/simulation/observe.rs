@@ -3,6 +3,7 @@
 use crate::cluster::{self, CONFIG_MAP, DEPLOYMENT, POD, STATEFUL_SET, Stored};
 use crate::mover::mover_name;
 use crate::planner::{Journal, Observed, POSTGRES, ROLE_LABEL, Seen, View, accepted, claim_of, if_healthy, names};
+use crate::regions::link::link_name;
 use crate::world::{NAMESPACE, SHOP, World};
 use k8s_openapi::api::apps::v1::{Deployment, DeploymentSpec, StatefulSet, StatefulSetSpec};
 use k8s_openapi::api::core::v1::{
@@ -215,6 +216,7 @@ impl World {
             .map(|(pod, _)| (pod.clone(), report.clone()));
         views.insert(name.clone(), Seen::Known(View::Gateway(reports.collect())));
         views.insert(format!("{SHOP}-worker-reports"), Seen::Known(self.worker_reports()));
+        views.extend(self.link_view().map(|it| (link_name(), Seen::Known(it))));
         views
     }
 

@@ -8,6 +8,7 @@ pub use shop_plan::datastore::postgres::moves::Journal;
 pub use shop_plan::datastore::postgres::{
     Contents as ReportedContents, Member, NAME as POSTGRES, Task as PostgresTask, View as PostgresView,
 };
+pub use shop_plan::datastore::region::{Leader, RECORD, Record, View as RegionView};
 pub use shop_plan::datastore::workers::{Report as WorkerReport, Transfer};
 pub use shop_plan::datastore::{DatastoreTask, View};
 pub use shop_plan::decide::{self, Planned, Refused};

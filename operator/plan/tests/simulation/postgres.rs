@@ -5,9 +5,10 @@ use crate::cluster::{Claim, DEPLOYMENT, STATEFUL_SET, ordinal};
 use crate::invariants::Checked;
 use crate::mover::State;
 use crate::planner::{Member, POSTGRES, PostgresView, ReportedContents, Subject, claim_of, names};
+use crate::regions::link::Role;
 use crate::world::{DATABASES, SHOP, World};
 use shop_api::moves::Layout;
-use shop_contract::database::KNOWN;
+use shop_contract::database::{KNOWN, ORDERS};
 use shop_contract::gate::Note;
 
 /// What Patroni and the backup agent know of one shard.
@@ -20,6 +21,8 @@ pub struct Shard {
     pub has_backup: bool,
     /// The operator's last order to the backup agent. It is lost with the primary.
     pub agent_order: String,
+    /// `None` until Patroni has state.
+    pub role: Option<Role>,
 }
 
 /// The data on one volume.
@@ -34,6 +37,8 @@ pub struct Contents {
     /// The restore that is loaded beside the data, and the one that the data comes from.
     pub loaded: Option<String>,
     pub live: Option<String>,
+    /// The mark of the last evacuation.
+    pub handover: Option<String>,
 }
 
 /// The name of a shard's StatefulSet.
@@ -80,6 +85,9 @@ impl World {
 
     /// Commits a change on the primary and the streaming standbys, if the primary is up.
     pub fn write(&mut self, shard: &str, change: impl FnOnce(&mut Contents)) {
+        if self.role(shard) != Role::Primary {
+            return;
+        }
         let (Some(primary), Some(contents)) = (self.primary(shard), self.read(shard)) else {
             return;
         };
@@ -110,6 +118,15 @@ impl World {
         let is_newest = |pod: &&String| position(&self.cluster.claims[&claim_of(pod)]) == newest;
         let primary = self.primary(name).map(str::to_owned);
         let primary = primary.or_else(|| up.iter().find(is_newest).cloned());
+        let (role, source) = (self.role(name), self.arrivals.data.get(name).cloned());
+        // A standby cluster creates no database of its own.
+        let primary = primary.filter(|_| role == Role::Primary || newest.is_some() || source.is_some());
+        if let Some(primary) = &primary {
+            self.shards.entry(name.into()).or_default().role = Some(role);
+            if source.is_some() && role == Role::Following {
+                *self.volume(primary) = source;
+            }
+        }
         let mut standbys = Vec::new();
         if let Some(primary) = &primary {
             let contents = self.volume(primary).get_or_insert_default().clone();
@@ -143,10 +160,12 @@ impl World {
     /// What Patroni reports, if any member answers.
     pub fn view(&self, shard: &str) -> Option<PostgresView> {
         let (primary, standbys) = (self.primary(shard), self.standbys(shard));
+        let is_standby_cluster = self.role(shard) != Role::Primary;
         let member = |name: &String| {
             let (role, state) = match standbys.iter().position(|it| it == name) {
+                _ if primary == Some(name.as_str()) && is_standby_cluster => ("standby_leader", "running"),
                 _ if primary == Some(name.as_str()) => ("leader", "running"),
-                Some(0) if primary.is_some() => ("sync_standby", "streaming"),
+                Some(0) if primary.is_some() && !is_standby_cluster => ("sync_standby", "streaming"),
                 Some(_) if primary.is_some() => ("replica", "streaming"),
                 _ => ("replica", "starting"),
             };
@@ -181,6 +200,13 @@ impl World {
         services.any(|(name, _)| self.cluster.has_ready_pod(name))
             && self.cluster.has_ready_pod(&names::gateway(SHOP))
             && self.truth.serving.values().flatten().all(serves)
+            && self.shards_of(ORDERS).iter().all(|it| self.role(it) == Role::Primary)
+            && self
+                .truth
+                .serving
+                .values()
+                .flatten()
+                .all(|it| self.role(it) == Role::Primary)
     }
 
     /// A customer places an order, which is written to every shard that serves.

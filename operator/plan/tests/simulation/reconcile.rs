@@ -34,7 +34,7 @@ impl World {
             image_pull_secrets: Vec::new(),
             version: format!("0.{}.0", self.release),
             operator_namespace: "shop-system".into(),
-            region: None,
+            region: self.region.map(Into::into),
             prices: PRICES.clone(),
             now: self.now,
         }

@@ -69,7 +69,7 @@ impl Start {
             .clone()
     }
 
-    fn spec(self) -> ShopDeploymentSpec {
+    pub fn spec(self) -> ShopDeploymentSpec {
         let mut spec = ShopDeploymentSpec::default();
         // The world has no model of autoscalers, certificates, network policies or a Redis cluster.
         spec.policies.autoscaling.get_or_insert_default().enabled = Some(false);
@@ -202,7 +202,7 @@ fn administration() -> impl Strategy<Value = Event> {
     ]
 }
 
-fn faults(database: Database) -> Union<BoxedStrategy<Event>> {
+pub fn faults(database: Database) -> Union<BoxedStrategy<Event>> {
     let interruption = prop_oneof![
         any::<u8>().prop_map(Interruption::FailedWrites),
         any::<u8>().prop_map(Interruption::CrashWhileApplying),

@@ -60,11 +60,13 @@ pub fn run(seeds: Range<u64>) -> Result<Coverage, Box<Failure>> {
 }
 
 fn tree(seed: u64) -> impl ValueTree<Value = Vec<Step>> {
+    seeded(scenario::steps(seed), seed)
+}
+
+pub fn seeded<S: Strategy>(strategy: S, seed: u64) -> S::Tree {
     let random = TestRng::from_seed(RngAlgorithm::ChaCha, &seed.to_le_bytes().repeat(4));
     let mut runner = TestRunner::new_with_rng(Config::default(), random);
-    scenario::steps(seed)
-        .new_tree(&mut runner)
-        .expect("no strategy rejects")
+    strategy.new_tree(&mut runner).expect("no strategy rejects")
 }
 
 fn attempt(seed: u64, steps: Vec<Step>) -> Result<Coverage, Box<Failure>> {

@@ -2,6 +2,7 @@
 
 use crate::invariants::{Checked, Violation};
 use crate::planner::{DatastoreTask, Observed, Planned, PostgresTask, SyntheticOrder, Task, TaskOutcome, names};
+use crate::regions::link::Role;
 use crate::world::World;
 use k8s_openapi::apimachinery::pkg::api::resource::Quantity;
 
@@ -83,7 +84,10 @@ impl World {
                 claim.bind();
                 self.note_task("volumes expanded", task);
             }
-            Task::DeletePatroniState { .. } => unreachable!("the simulated shop has one region"),
+            Task::DeletePatroniState { scope, .. } => {
+                self.shards.insert(scope.clone(), Default::default());
+                self.note_task("Patroni states deleted", task);
+            }
             Task::MarkVolumeInUse { claim, uid } => {
                 let found = self.cluster.claims.get_mut(claim).map(|it| &mut it.object.metadata);
                 if let Some(metadata) = found.filter(|it| it.uid.as_ref() == Some(uid)) {
@@ -108,6 +112,17 @@ impl World {
         match inner {
             PostgresTask::EnsureDatabase { scope, .. } if self.primary(scope).is_none() => {
                 return failure("there is no primary");
+            }
+            PostgresTask::EnsureConfig { scope, config, .. } => {
+                if let Some(role) = Role::of(config) {
+                    self.set_role(scope, role);
+                }
+            }
+            PostgresTask::MarkHandover { host, id, .. } => {
+                if self.primary(shard_at(host)).is_none() {
+                    return failure("there is no primary");
+                }
+                self.write(shard_at(host), |it| it.handover = Some(id.clone()));
             }
             PostgresTask::Switchover { scope, from, to, .. } => {
                 if self.primary(scope) != Some(from.as_str()) || !self.standbys(scope).contains(to) {

@@ -7,6 +7,7 @@ use crate::invariants::{Checked, Truth, Violation};
 use crate::planner::Passwords;
 use crate::postgres::Shard;
 use crate::reconcile::Memory;
+use crate::regions::link::Arrivals;
 use jiff::{SignedDuration, Timestamp};
 use shop_api::{ShopDeployment, ShopDeploymentSpec, ShopDeploymentStatus};
 use shop_contract::database::{CATALOG, ORDERS, PAYMENTS};
@@ -30,6 +31,9 @@ pub struct World {
     /// How often Kubernetes, Patroni and the movers act between two reconciles.
     pub steps_per_reconcile: u32,
     pub shop: ShopDeployment,
+    /// The operator's chart value `region`.
+    pub region: Option<&'static str>,
+    pub arrivals: Arrivals,
     /// The edits that would revert those made so far.
     pub reverts: Vec<Edit>,
     /// The installed release of the operator, and what its process remembers.
@@ -55,15 +59,17 @@ pub struct World {
 }
 
 impl World {
-    /// A shop that has been created with this spec, has converged and has taken orders.
-    pub fn running(spec: ShopDeploymentSpec) -> Self {
+    /// An empty cluster in which a shop with this spec has just been created.
+    pub fn new(spec: ShopDeploymentSpec) -> Self {
         let mut shop = ShopDeployment::new(SHOP, spec);
         shop.metadata.namespace = Some(NAMESPACE.into());
         (shop.metadata.uid, shop.metadata.generation) = (Some("first".into()), Some(1));
-        let mut world = Self {
+        Self {
             now: "2027-01-01T00:00:00Z".parse().expect("a valid time"),
             steps_per_reconcile: 1,
             shop,
+            region: None,
+            arrivals: Arrivals::default(),
             reverts: Vec::new(),
             release: 1,
             memory: Memory::default(),
@@ -78,7 +84,12 @@ impl World {
             switches: 0,
             history: Vec::new(),
             coverage: Coverage::new(),
-        };
+        }
+    }
+
+    /// A shop that has been created with this spec, has converged and has taken orders.
+    pub fn running(spec: ShopDeploymentSpec) -> Self {
+        let mut world = Self::new(spec);
         if let Err(violation) = world.converge() {
             panic!("a new shop does not start: {violation:?}\n{}", world.history.join("\n"));
         }
@@ -101,18 +112,27 @@ impl World {
         *self.coverage.entry(what).or_default() += 1;
     }
 
+    /// One reconcile, and what Kubernetes and the datastores do until the next.
+    pub fn tick(&mut self) -> Checked {
+        self.has_changed = false;
+        self.now += TICK;
+        self.reconcile()?;
+        for _ in 0..self.steps_per_reconcile {
+            self.has_changed |= self.cluster.step(self.now);
+            self.step_postgres();
+            self.step_movers()?;
+        }
+        let pods = &self.cluster.pods;
+        self.truth
+            .restarting
+            .retain(|name, _| !pods.get(name).is_some_and(|it| it.is_ready));
+        self.step_backup_agents()
+    }
+
     /// Runs at most this many reconciles, and returns whether the world has stopped changing.
     pub fn run(&mut self, reconciles: u32) -> Result<bool, Violation> {
         for _ in 0..reconciles {
-            self.has_changed = false;
-            self.now += TICK;
-            self.reconcile()?;
-            for _ in 0..self.steps_per_reconcile {
-                self.has_changed |= self.cluster.step(self.now);
-                self.step_postgres();
-                self.step_movers()?;
-            }
-            self.step_backup_agents()?;
+            self.tick()?;
             self.take_an_order()?;
             self.check_data()?;
             if !self.has_changed {

@@ -47,22 +47,27 @@ impl Context<'_> {
 
     /// The upgrade, the restore, the transfers and the known restarts that are in progress or requested.
     pub fn operations(&self) -> Vec<Operation> {
-        let Some(status) = self.status else { return Vec::new() };
+        // A region that has lost its status still has its peer.
+        let two_regions = self
+            .spec
+            .multi_region
+            .iter()
+            .map(|_| Operation::of_shop(Stage::TwoRegions));
+        let Some(status) = self.status else {
+            return two_regions.collect();
+        };
         let point = self.spec.backup.as_ref().and_then(|it| it.restore_to.as_ref());
         let is_restoring = status.restore.as_ref().map_or(point.is_some(), |it| {
             it.phase != Phase::Done || point.is_some_and(|point| *point != it.point)
         });
         let is_upgrading = status.version != self.inputs.release() || status.upgrading_to.is_some();
         let restarts = self.shape.restarting.iter();
-        let stages = [
-            (is_upgrading, Stage::Upgrade),
-            (is_restoring, Stage::Restore),
-            (self.spec.multi_region.is_some(), Stage::TwoRegions),
-        ];
+        let stages = [(is_upgrading, Stage::Upgrade), (is_restoring, Stage::Restore)];
         stages
             .into_iter()
             .filter(|(is_so, _)| *is_so)
             .map(|(_, stage)| Operation::of_shop(stage))
+            .chain(two_regions)
             .chain(restarts.map(|database| Operation::of_database(Stage::Restart, database)))
             .chain(crate::arbiter::transfers(status))
             .collect()
