@@ -233,7 +233,15 @@ impl Wish<'_> {
         let Context {
             status, spec, shape, ..
         } = self.context;
-        if spec.suspend || !(*status)?.has_sold() {
+        let blocker = || {
+            let running = self.context.operations();
+            let other = Operation::of_database(Stage::Copy, self.name).blocker(&running)?;
+            Some(format!("after {other}"))
+        };
+        if !spec.suspend && status.is_none() {
+            return blocker();
+        }
+        if spec.suspend || !status.is_some_and(|it| it.has_sold()) {
             return Some("when the shop accepts orders".into());
         }
         // An optional database has no tables before its transfer, and the transfer would wait for the move.
@@ -245,11 +253,9 @@ impl Wish<'_> {
         if shape.is_being_added(self.name) || !Subject::of_database(self.name).is_none_or(has_begun) {
             return Some("when the database is in use".into());
         }
-        if let Some(other) = Operation::of_database(Stage::Copy, self.name).blocker(&self.context.operations()) {
-            return Some(format!("after {other}"));
-        }
+
         let is_measured = shape.is_asked && self.scopes(from).all(|it| shape.bytes.get(&it) != Some(&None));
-        (!is_measured).then(|| "when all primaries answer".into())
+        blocker().or((!is_measured).then(|| "when all primaries answer".into()))
     }
 
     fn lacking_image(&self, version: u16) -> Option<String> {

@@ -10,6 +10,7 @@ use crate::world::{Coverage, World};
 use pair::Pair;
 use proptest::strategy::ValueTree;
 use scenario::Event;
+use std::sync::OnceLock;
 
 const SEEDS: u64 = 16;
 const HISTORY_LINES: usize = 40;
@@ -22,10 +23,17 @@ const MINIMUM_COVERAGE: [(&str, u64); 5] = [
     ("moves completed", 10),
 ];
 
-fn start(standby: &str) -> Pair {
-    let mut spec = Start::TinyWithStandbys.spec();
-    spec.tls.enabled = true;
-    Pair::around(World::running(spec), standby).unwrap_or_else(|it| panic!("a region cannot be added: {it:?}"))
+/// Odd seeds have a serving standby. Each pair is created once, and every scenario gets a copy of it.
+fn start(seed: u64) -> Pair {
+    static PAIRS: [OnceLock<Pair>; 2] = [const { OnceLock::new() }; 2];
+    let index = seed as usize % 2;
+    let create = || {
+        let mut spec = Start::TinyWithStandbys.spec();
+        spec.tls.enabled = true;
+        let pair = Pair::around(World::running(spec), ["Passive", "Serving"][index]);
+        pair.unwrap_or_else(|it| panic!("a region cannot be added: {it:?}"))
+    };
+    PAIRS[index].get_or_init(create).clone()
 }
 
 fn play(pair: &mut Pair, steps: &[(Event, Option<u32>)]) -> Checked {
@@ -44,9 +52,9 @@ fn play(pair: &mut Pair, steps: &[(Event, Option<u32>)]) -> Checked {
 fn no_sequence_of_operations_and_changes_of_region_breaks_an_invariant() {
     let first = crate::number("SIMULATION_FIRST_SEED").unwrap_or(0);
     let count = crate::number("SIMULATION_SEEDS").unwrap_or(SEEDS);
-    let (starts, mut coverage) = (["Passive", "Serving"].map(start), Coverage::new());
+    let mut coverage = Coverage::new();
     for seed in first..first + count {
-        let mut pair = starts[seed as usize % 2].clone();
+        let mut pair = start(seed);
         let steps = crate::search::seeded(scenario::steps(), seed).current();
         for world in &mut pair.sides {
             world.steps_per_reconcile = crate::scenario::steps_per_reconcile(seed);
@@ -79,5 +87,5 @@ fn a_move_keeps_waiting_when_the_active_region_loses_its_status() {
         Event::InBoth(crate::events::Event::Edit(crate::edits::Edit::Shards(Some(2)))),
         Event::In(scenario::Side::Writer, crate::events::Event::LoseStatus),
     ];
-    play(&mut start("Passive"), &steps.map(|event| (event, None))).unwrap();
+    play(&mut start(0), &steps.map(|event| (event, None))).unwrap();
 }

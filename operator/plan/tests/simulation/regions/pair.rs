@@ -9,7 +9,7 @@ use jiff::SignedDuration;
 use kube::ResourceExt;
 use serde_json::json;
 use shop_api::condition::REGION_REPLICATING;
-use shop_api::region::RegionPhase::{self, Active, Fenced, Promoting, Standby};
+use shop_api::region::RegionPhase::{self, Active, Fenced, HandedOver, Promoting, Standby};
 use shop_api::region::{Action, REQUEST_ANNOTATION, RegionStatus, Request};
 
 const CONVERGES: &str = "the regions converge";
@@ -197,7 +197,7 @@ impl Pair {
             match self.phases() {
                 [Active, Standby] if replicates(0) && replicates(1) && self.sides[writer].is_selling() => return Ok(()),
                 [Active, Fenced] => self.request(other, Action::Rebuild),
-                [Fenced, _] | [Active | Promoting, Active | Promoting] if round % 2 == 0 => {
+                [Fenced, _] | [HandedOver, Fenced] | [Active | Promoting, Active | Promoting] if round % 2 == 0 => {
                     self.request(writer, Action::Failover);
                 }
                 _ => self
