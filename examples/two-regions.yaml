@@ -13,8 +13,8 @@ spec:
     products: 200k
   multiRegion:
     regions:                                # the chart value `region` tells each operator which one it is
-    - {name: east, address: link.east.example.com}
-    - {name: west, address: link.west.example.com}
+    - {name: east, address: link.east.example.com, gatewayUrl: "https://east.shop.example.com"}
+    - {name: west, address: link.west.example.com, gatewayUrl: "https://west.shop.example.com"}
     preferredRegion: east
     link:
       secretRef: {name: shop-link}          # each region has its own certificate
@@ -27,6 +27,7 @@ spec:
     serviceType: LoadBalancer
     externalTrafficPolicy: Local
     hostname: shop.example.com              # point it at both regions, with a health check on /healthz/region
+    aliases: [east.shop.example.com, west.shop.example.com]    # for the drill regionLoss
     tls:
       secretRef: {name: shop-example-com}
   payment:                                  # without it, orders are free; see docs/payments.md
