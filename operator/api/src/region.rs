@@ -73,7 +73,7 @@ pub struct Region {
     #[schemars(range(min = 1))]
     pub port: Option<u16>,
     /// The URL at which the other cluster reaches this region's gateway, such as `https://west.shop.example.com`. It
-    /// must have no path. Only the drill action `regionLoss` uses it.
+    /// must begin with `https://` or `http://`, and have no path. Only the drill action `regionLoss` uses it.
     #[serde(default, rename = "gatewayUrl", skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 300), regex(pattern = GATEWAY_URL))]
     pub gateway_url: Option<String>,

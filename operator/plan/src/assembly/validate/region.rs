@@ -18,7 +18,7 @@ use shop_api::region::{
 };
 use shop_api::spec::GatewayServiceType;
 use shop_api::{ShopDeployment, ShopDeploymentSpec};
-use std::net::IpAddr;
+use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 
 const FIELD: &str = "spec.multiRegion";
 
@@ -115,7 +115,12 @@ fn check_fields(spec: &MultiRegion, problems: &mut Problems) {
         [_, _] => {}
         other => problems.add(&regions, other.len(), "must have exactly two entries"),
     }
-    for (index, Region { name, address, .. }) in spec.regions.iter().enumerate() {
+    for (index, region) in spec.regions.iter().enumerate() {
+        let Region { name, address, .. } = region;
+        if let Some(url) = region.gateway_url.as_ref().filter(|it| !is_origin(it)) {
+            let rule = "must consist of https:// or http://, a host and optionally a port";
+            problems.add(format!("{regions}[{index}].gatewayUrl"), url, rule);
+        }
         if name.len() > 20 || !is_label(name) {
             let rule = "must have at most 20 characters: lower-case letters, digits and '-', starting with a letter";
             problems.add(format!("{regions}[{index}].name"), name, rule);
@@ -167,6 +172,19 @@ fn synchronous(spec: &MultiRegion, context: &Context, problems: &mut Problems) -
         witness_secret: witness.kubeconfig_secret_ref.name.clone(),
         failover_after_seconds: failover_after.unsigned_abs(),
     })
+}
+
+fn is_origin(url: &str) -> bool {
+    let Some(rest) = url.strip_prefix("https://").or(url.strip_prefix("http://")) else {
+        return false;
+    };
+    let rest = rest.strip_suffix('/').unwrap_or(rest);
+    let with_port = rest.rsplit_once(':').filter(|(_, port)| port.parse::<u16>().is_ok());
+    let host = with_port.map_or(rest, |(host, _)| host);
+    match host.strip_prefix('[').and_then(|it| it.strip_suffix(']')) {
+        Some(address) => address.parse::<Ipv6Addr>().is_ok(),
+        None => host.parse::<Ipv4Addr>().is_ok() || is_dns_name(&host.to_lowercase()),
+    }
 }
 
 fn is_dns_name(text: &str) -> bool {

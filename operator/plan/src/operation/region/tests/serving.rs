@@ -162,3 +162,29 @@ fn every_service_can_be_reached_through_the_link_and_only_anonymous_reads_stay_l
         ["service/inventory", "service/product", "service/recommendation"]
     );
 }
+
+#[test]
+fn the_url_of_a_gateway_is_an_origin() {
+    let is_valid = |url: &str| {
+        let mut site = Site::new("west", Some(Standby), "");
+        site.object.spec.multi_region.as_mut().unwrap().regions[0].gateway_url = Some(url.into());
+        decide::validated(&site.object, &inputs(), &site.seen).is_ok()
+    };
+    for url in [
+        "https://East.example.com/",
+        "http://192.0.2.1:8080",
+        "https://[2001:db8::1]",
+        "https://[::1]:8443",
+    ] {
+        assert!(is_valid(url), "{url}");
+    }
+    for url in [
+        "east.example.com",
+        "https://east.example.com/shop",
+        "https://",
+        "https://a:99999",
+        "https://u@a",
+    ] {
+        assert!(!is_valid(url), "{url}");
+    }
+}
