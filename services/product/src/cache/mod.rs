@@ -98,6 +98,12 @@ impl Cache {
         self.is_in_standby.store(is_in_standby, Relaxed);
     }
 
+    /// A standby region has its own keys, because Redis may still have long-lived entries from the region's active turn.
+    fn name(&self, kind: Kind, key: &str) -> String {
+        let role = if self.is_in_standby() { "standby:" } else { "" };
+        format!("{}:{role}{key}", kind.name())
+    }
+
     fn ttl(&self, kind: Kind, entry: &Entry) -> Duration {
         let longest = if self.is_in_standby() {
             STANDBY_TTL
@@ -120,7 +126,7 @@ impl Cache {
 
     /// It may lack a change that another process has made within [`LOCAL_TTL`].
     pub fn get_local(&self, kind: Kind, key: &str) -> Option<Entry> {
-        let entry = self.local.get(&name(kind, key), Instant::now());
+        let entry = self.local.get(&self.name(kind, key), Instant::now());
         entry.inspect(|_| self.metrics.local_hit(kind))
     }
 
@@ -139,7 +145,7 @@ impl Cache {
             self.metrics.loaded(kind);
             return Ok((load(None).await?, None));
         };
-        let (name, now) = (name(kind, key), Instant::now());
+        let (name, now) = (self.name(kind, key), Instant::now());
         let cached = redis.get(&name).await;
         self.metrics.read(kind, &cached);
         if let Ok(Some(entry)) = cached {
@@ -170,7 +176,7 @@ impl Cache {
         let Some(redis) = &self.redis else {
             return vec![None; keys.len()];
         };
-        let names: Vec<String> = keys.iter().map(|key| name(kind, key)).collect();
+        let names: Vec<String> = keys.iter().map(|key| self.name(kind, key)).collect();
         let cached = redis.get_many(&names).await;
         cached.iter().for_each(|entry| self.metrics.read(kind, entry));
         cached.into_iter().map(|entry| entry.unwrap_or_default()).collect()
@@ -180,13 +186,13 @@ impl Cache {
     /// Returns the newer one of this entry and the one that is cached by now.
     pub async fn fill(&self, kind: Kind, key: &str, entry: Entry, begun: Instant) -> Entry {
         self.metrics.loaded(kind);
-        self.put_newer(kind, &name(kind, key), entry, begun).await
+        self.put_newer(kind, &self.name(kind, key), entry, begun).await
     }
 
     /// Writes a change through: later readers get it or a newer one. While Redis is down, the change's event writes it later.
     pub async fn put(&self, kind: Kind, key: &str, entry: &Entry) -> Result<(), Down> {
         let Some(redis) = &self.redis else { return Ok(()) };
-        let name = name(kind, key);
+        let name = self.name(kind, key);
         // A load in progress may have read the old version: new readers must not wait for it.
         self.loads.forget(&name);
         self.put_local(kind, &name, entry, Instant::now());
@@ -209,10 +215,6 @@ impl Cache {
     }
 }
 
-fn name(kind: Kind, key: &str) -> String {
-    format!("{}:{key}", kind.name())
-}
-
 /// With a jitter of a tenth, so that entries written together do not expire together. A removed product is cached as long as
 /// an existing one, because its version has to outlive slow loads.
 fn ttl(kind: Kind, entry: &Entry) -> Duration {
@@ -226,11 +228,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_standby_region_keeps_a_product_only_for_seconds() {
+    fn a_standby_region_keeps_a_product_apart_and_only_for_seconds() {
         let cache = Cache::new(None, CacheMetrics::new(&prometheus::Registry::new()).unwrap());
         let ttl = || cache.ttl(Kind::Product, &Entry::found(1, "{}"));
         assert!(ttl() > MAX_LOAD);
+        assert_eq!(cache.name(Kind::Product, "a"), "product:a");
         cache.set_in_standby(true);
         assert_eq!(ttl(), STANDBY_TTL);
+        assert_ne!(cache.name(Kind::Product, "a"), "product:a");
     }
 }

@@ -261,6 +261,14 @@ impl Subject<'_> {
     fn state(&self, wanted: &Autoscaler, health: &BTreeMap<ComponentId, Health>) -> State {
         let Self { shop, seen, name, .. } = self;
         let before = self.live().map(State::of).unwrap_or_default();
+        // A region that is not active places no synthetic orders, and its idle workers would never reduce a backlog.
+        if shop.is_inactive_region() && seen.datastores.known().is_some() {
+            let hold = Hold::of(name, shop, health, seen).or_else(|| before.hold?.fading(shop.now));
+            return State {
+                hold,
+                ..State::default()
+            };
+        }
         // The shop or the operator has just started, or the plan is only explained.
         if seen.datastores.known().is_none() || seen.synthetic_order.known().is_none() {
             return before;

@@ -388,3 +388,19 @@ fn a_zero_of_the_users_is_told() {
     let mut world = World::new("services: {order: {worker: {autoscaling: {external: true, maxReplicas: 4}}}}");
     assert_eq!(world.runs(0, 0).pass().problem(), Some("ScaledToZero"));
 }
+
+#[test]
+fn a_serving_standby_ends_its_holds_and_adds_no_workers_for_a_backlog() {
+    let mut world = World::new(SPEC);
+    world.shop.is_drilled = true;
+    assert!(!world.pass().scaling().2);
+    let regions = "multiRegion: {regions: [{name: east, address: a.example}, {name: west, address: b.example}], \
+        preferredRegion: east, replication: Asynchronous, standby: Serving, link: {secretRef: {name: link}}}";
+    let mut object = fixtures::deployment(regions);
+    object.metadata.uid = None;
+    let shop = crate::decide::validated(&object, &fixtures::inputs(), &empty_world()).unwrap();
+    let region = world.shop.region.insert(shop.region.unwrap());
+    region.role.phase = shop_api::region::RegionPhase::Standby;
+    (world.shop.is_drilled, world.seen.synthetic_order) = (false, Seen::Absent);
+    assert_eq!(world.queue(5_000, 0).after(1200).scaling(), (2, true, true));
+}

@@ -13,6 +13,9 @@ use shop_api::region::{Action, Handover};
 /// An evacuation that is younger waits for a successor that does not answer, because one poll can fail on a busy node.
 const PATIENCE: SignedDuration = SignedDuration::from_mins(1);
 
+/// An evacuation that is younger waits for a standby that is not streaming. The shop is closed meanwhile.
+const REWIND: SignedDuration = SignedDuration::from_mins(2);
+
 const FENCED: &str = "the databases are read-only and unchanged, because they may have commits that the other region \
     lacks. If the other region is active, save what you need and run kubectl shop region rebuild. If this \
     region has the newest data, run kubectl shop region failover";
@@ -277,14 +280,18 @@ impl Facts {
         }
     }
 
+    /// Whether the evacuation began less than this time ago.
+    fn is_younger_than(&self, age: SignedDuration) -> bool {
+        let started = self.own().handover.as_ref().and_then(|it| it.started_at.parse().ok());
+        started.is_some_and(|at| self.now.duration_since(at) < age)
+    }
+
     /// The step that is due if the other region is not known to be the standby.
     fn without_successor(&self) -> Option<Role> {
-        let started = self.own().handover.as_ref().and_then(|it| it.started_at.parse().ok());
-        let is_young = started.is_some_and(|at| self.now.duration_since(at) < PATIENCE);
         Some(match &self.regions.peer {
             Ok(peer) if peer.phase == Standby => return None,
             Ok(peer) => self.cancel(format!("region {} is {:?}", peer.region, peer.phase)),
-            Err(problem) if is_young => self.stay(&problem.message),
+            Err(problem) if self.is_younger_than(PATIENCE) => self.stay(&problem.message),
             Err(problem) => self.cancel(problem.message.clone()),
         })
     }
@@ -301,6 +308,9 @@ impl Facts {
         }
         // After a local failover, the standby can be ahead, and Patroni rewinds it only while its source is a primary.
         match self.regions.shard_without(|_, leader| leader.lag_bytes.is_some()) {
+            Some(label) if !self.is_younger_than(REWIND) => {
+                self.cancel(format!("{label} does not stream to the other region"))
+            }
             Some(label) => self.stay(format!("waiting for {label} to stream to the other region again")),
             None => self.role(Demoting, "demoting the databases"),
         }

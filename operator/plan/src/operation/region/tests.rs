@@ -549,3 +549,20 @@ fn each_region_has_its_own_backup_path() {
     };
     assert_eq!(["east", "west"].map(path), ["/default/demo-east", "/default/demo-west"]);
 }
+
+#[test]
+fn an_evacuation_is_cancelled_if_a_standby_does_not_stream_again() {
+    for (seconds, expected) in [(100, Stopping), (130, Active)] {
+        let mut site = Site::new("east", Some(Stopping), "").with_peer(Standby, |_| {});
+        let region = site.object.status.as_mut().unwrap().region.as_mut().unwrap();
+        region.handover = Some(Handover {
+            id: "a".into(),
+            started_at: (inputs().now - jiff::SignedDuration::from_secs(seconds)).to_string(),
+            ..Handover::default()
+        });
+        for leader in site.view().leaders.values_mut() {
+            (leader.handover, leader.lag_bytes) = (Some("a".into()), None);
+        }
+        assert_eq!(site.reconcile().phase, expected);
+    }
+}
