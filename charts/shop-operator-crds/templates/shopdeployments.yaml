@@ -1777,7 +1777,7 @@ spec:
                         gatewayUrl:
                           description: |-
                             The URL at which the other cluster reaches this region's gateway, such as `https://west.shop.example.com`. It
-                            must have no path. Only the drill action `regionLoss` uses it.
+                            must begin with `https://` or `http://`, and have no path. Only the drill action `regionLoss` uses it.
                           maxLength: 300
                           pattern: ^https?://([A-Za-z0-9.-]+|\[[0-9A-Fa-f:]+\])(:[0-9]{1,5})?/?$
                           type: string
