@@ -5,6 +5,8 @@ mod latency;
 mod wire;
 mod witness;
 
+pub use witness::Isolation;
+
 use crate::pod::is_ready;
 use crate::status::{condition, summary};
 use crate::{Shop, TIMEOUT, eventually};

@@ -1,17 +1,18 @@
 //! Synchronous replication between the two namespaces of [`Regions`]. A third namespace stands for the witness's site.
 
-use super::{Regions, create_secret};
-use crate::{SOON, eventually};
+use super::{LINK_PODS, Regions, create_secret};
+use crate::{SOON, Shop, eventually};
 use anyhow::Context;
 use k8s_openapi::api::core::v1::{Secret, ServiceAccount};
 use k8s_openapi::api::rbac::v1::{Role, RoleBinding};
 use k8s_openapi::{ByteString, NamespaceResourceScope};
-use kube::Resource;
 use kube::api::PostParams;
+use kube::{Resource, ResourceExt};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 use shop_api::condition::REGION_REDUNDANT;
+use shop_faults::process::{Signal, signal};
 use std::fmt::Debug;
 
 const NAME: &str = "witness";
@@ -76,5 +77,26 @@ impl Regions {
             "contexts": [{"name": NAME, "context": {"cluster": NAME, "user": NAME, "namespace": namespace}}],
             "users": [{"name": NAME, "user": {"token": String::from_utf8_lossy(token)}}],
         })
+    }
+}
+
+/// Stops the processes of a region's link until it is dropped. The region then reaches neither the other region nor the
+/// witness, while its gateway, services and databases keep running.
+pub struct Isolation(Vec<String>);
+
+impl Isolation {
+    pub async fn of(shop: &Shop) -> Self {
+        let pods = shop.pods(LINK_PODS).await.expect("pods can be listed");
+        let isolation = Self(pods.iter().filter_map(ResourceExt::uid).collect());
+        signal(Signal::Stop, &isolation.0).expect("the link is stopped");
+        isolation
+    }
+}
+
+impl Drop for Isolation {
+    fn drop(&mut self) {
+        if let Err(error) = signal(Signal::Continue, &self.0) {
+            eprintln!("the link stays stopped: {error:#}");
+        }
     }
 }

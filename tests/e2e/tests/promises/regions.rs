@@ -1,5 +1,6 @@
 //! A running shop gains a passive standby region, is evacuated to it under load, and fails over by hand. The standby then
-//! serves customers, both region drills pass, and the shop fails back and drops the region.
+//! serves customers, both region drills pass, and the shop fails back. A passive standby then takes over automatically, and
+//! the shop drops the other region.
 #![allow(clippy::unwrap_used)] // Test code may stop at the first surprise.
 
 use anyhow::ensure;
@@ -14,7 +15,7 @@ use shop_e2e::catalogue::PRODUCT;
 use shop_e2e::customers::BackgroundOrders;
 use shop_e2e::fixture::alone;
 use shop_e2e::operator::Operator;
-use shop_e2e::regions::{Regions, until_phase};
+use shop_e2e::regions::{Isolation, Regions, until_phase};
 use shop_e2e::{Customer, SOON, Shop, TIMEOUT, eventually, ledger};
 use std::cell::Cell;
 use std::panic::{AssertUnwindSafe, resume_unwind};
@@ -197,6 +198,30 @@ async fn lose_the_active_region(regions: &Regions, customer: &Customer, orders: 
     assert!(has_order(east, order).await);
 }
 
+/// The east is active. The drill needs a serving standby, so this test stops the east's link itself.
+async fn fail_over_to_a_passive_standby(regions: &Regions, orders: &mut Vec<Uuid>) {
+    let Regions { east, west, .. } = regions;
+    for shop in [east, west] {
+        shop.edit(json!({"multiRegion": {"standby": null}})).await;
+    }
+    eventually(TIMEOUT, "the passive standby stops its services", || async {
+        ensure!(west.pod_names(SERVICES).await.is_empty());
+        Ok(())
+    })
+    .await;
+    regions.until_healthy().await;
+    regions.until_redundant().await;
+    let register = || async { anyhow::Ok(east.gateway().await?.register().await?) };
+    let customer = eventually(SOON, "a customer registers", register).await;
+    orders.push(buy_in(east, &customer).await);
+
+    let (isolation, begun) = (Isolation::of(east).await, Instant::now());
+    orders.push(buy_in(west, &customer).await);
+    eprintln!("passive standby: next order after {:.0?}", begun.elapsed());
+    drop(isolation);
+    until_phase(east, RegionPhase::Standby).await;
+}
+
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "needs a cluster"]
 async fn a_shop_is_evacuated_fails_over_and_passes_the_region_drills() {
@@ -257,28 +282,26 @@ async fn a_shop_is_evacuated_fails_over_and_passes_the_region_drills() {
         regions.until_healthy().await;
         assert_only_the_local_standby_is_synchronous(east).await;
 
+        fail_over_to_a_passive_standby(&regions, &mut orders).await;
+        audit(west, &orders).await;
+
         // The same edits reach both clusters, as reverts in Git do.
-        for shop in [east, west] {
-            shop.edit(json!({"multiRegion": {"replication": "Asynchronous", "standby": null}}))
-                .await;
+        for shop in [west, east] {
+            shop.edit(json!({"multiRegion": {"replication": "Asynchronous"}})).await;
             shop.until_condition(REGION_REDUNDANT, "False", &["Asynchronous"]).await;
             shop.edit(json!({"multiRegion": null})).await;
         }
-        west.until_condition(VALID, "False", &["only in the active region"])
+        east.until_condition(VALID, "False", &["only in the active region"])
             .await;
-        until_phase(west, RegionPhase::Standby).await;
-        east.settles().await;
+        until_phase(east, RegionPhase::Standby).await;
+        west.settles().await;
         eventually(SOON, "the slot of the dropped region is removed", || async {
-            let slots = east.sql("catalog-0", "select count(*) from pg_replication_slots").await;
+            let slots = west.sql("catalog-0", "select count(*) from pg_replication_slots").await;
             ensure!(slots == "0", "{slots} slots");
             Ok(())
         })
         .await;
-        eventually(SOON, "the passive standby stops its services", || async {
-            ensure!(west.pod_names(SERVICES).await.is_empty());
-            Ok(())
-        })
-        .await;
+        assert_eq!(east.pod_names(SERVICES).await, Vec::<String>::new());
         for namespace in [WEST, WITNESS] {
             west.cluster.begin_to_delete_namespace(namespace).await;
         }
