@@ -146,7 +146,7 @@ pub fn only_rolls_out(health: &Health) -> bool {
 }
 
 /// By Kubernetes, after the Deployment's `progressDeadlineSeconds`.
-fn is_given_up(status: &DeploymentStatus) -> bool {
+pub fn is_given_up(status: &DeploymentStatus) -> bool {
     let mut conditions = status.conditions.iter().flatten();
     conditions.any(|it| it.reason.as_deref() == Some("ProgressDeadlineExceeded"))
 }

@@ -24,6 +24,7 @@ mod ready;
 mod reconciling;
 mod redundant;
 mod region;
+mod rollouts;
 mod summary;
 
 use crate::component::{gateway, only_watches};

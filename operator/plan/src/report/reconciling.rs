@@ -2,7 +2,7 @@
 
 use super::conditions::Conditions;
 use super::ready::{Facts, Ready};
-use super::{Running, pod_problems, programmed, serves};
+use super::{Running, pod_problems, programmed, rollouts, serves};
 use crate::component::external::gate;
 use crate::component::gateway::Programming;
 use crate::decide::Refused;
@@ -13,12 +13,13 @@ use shop_api::region::RegionPhase;
 use std::collections::{BTreeMap, BTreeSet};
 
 pub fn set(facts: &Facts, ready: &Ready, conditions: &mut Conditions) {
-    match stall(facts) {
-        Some((reason, message)) => conditions.set(STALLED, "True", reason, &message),
+    let stall = stall(facts);
+    match &stall {
+        Some((reason, message)) => conditions.set(STALLED, "True", reason, message),
         None => conditions.set(STALLED, "False", "NotStalled", ""),
     }
     let blocker = &facts.running.shop.release.upgrade_blocker;
-    match (pending(facts, ready, conditions), blocker) {
+    match (pending(facts, ready, stall.is_some(), conditions), blocker) {
         (Some((reason, message)), _) => conditions.set(RECONCILING, "True", reason, &message),
         // It may be days: nobody who applied this spec should wait for the operator's next release.
         (None, Some(blocker)) => conditions.set(RECONCILING, "False", "UpgradePending", blocker),
@@ -75,7 +76,10 @@ fn stall(facts: &Facts) -> Option<(&'static str, String)> {
     }
     let told = |(cause, pods): (String, BTreeSet<&str>)| format!("{}: {cause}", Vec::from_iter(pods).join(", "));
     let lost = Vec::from_iter(by_cause.into_iter().map(told));
-    (!lost.is_empty()).then(|| (NODE_LOST, lost.join("; ")))
+    if !lost.is_empty() {
+        return Some((NODE_LOST, lost.join("; ")));
+    }
+    rollouts::failed(facts.seen).map(|why| ("RolloutFailed", why))
 }
 
 /// An external datastore that fails its check with settings that the services do not have yet. A failure with the settings
@@ -96,7 +100,7 @@ fn failed_preflight(facts: &Facts) -> Option<String> {
     (!failures.is_empty()).then(|| failures.join("; "))
 }
 
-fn pending(facts: &Facts, ready: &Ready, conditions: &Conditions) -> Option<(&'static str, String)> {
+fn pending(facts: &Facts, ready: &Ready, is_stalled: bool, conditions: &Conditions) -> Option<(&'static str, String)> {
     let Running {
         shop,
         plan,
@@ -122,7 +126,9 @@ fn pending(facts: &Facts, ready: &Ready, conditions: &Conditions) -> Option<(&'s
     if let Some(reason) = plan.tasks.iter().find_map(|task| Some(task.disruption()?.description)) {
         return Some(("Updating", reason));
     }
-    if let Some(coming) = facts.first(&[State::Progressing]) {
+    // A stalled rollout can last for days, and must not hold up commands that wait for the shop to settle.
+    let rollout = || rollouts::unfinished(plan, facts.seen).filter(|_| !is_stalled);
+    if let Some(coming) = facts.first(&[State::Progressing]).or_else(rollout) {
         return Some(("Progressing", coming));
     }
     if shop.is_inactive_region() {

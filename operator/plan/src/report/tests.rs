@@ -2,6 +2,7 @@
 
 mod parts;
 mod refused;
+mod rollouts;
 mod upgrades;
 mod zones;
 

@@ -34,6 +34,7 @@ fn a_rollout_with_all_pods_ready_has_a_reason_of_its_own() {
     let mut plan = with("service/order", State::Degraded, &rollout);
     let rolls = after(ready_shop(), &plan, &tested(1, true), 60);
     assert_eq!(condition(&rolls, "Degraded"), ("True", "RollingOut"));
+    assert_eq!(condition(&rolls, "Reconciling"), ("True", "Progressing"));
     let redis = Health::new(State::Degraded, "5 of 6 pods are ready", 5, 6);
     plan.health.insert("redis".into(), redis);
     let limps = after(ready_shop(), &plan, &tested(1, true), 60);
