@@ -8708,6 +8708,11 @@ spec:
                       startedAt:
                         default: ""
                         type: string
+                      timelines:
+                        additionalProperties:
+                          format: int64
+                          type: integer
+                        type: object
                     type: object
                   losslessEpoch:
                     minimum: 0.0

@@ -212,6 +212,10 @@ pub struct Handover {
     /// only after it has replayed all of them.
     #[serde(skip_serializing_if = "std::collections::BTreeMap::is_empty")]
     pub positions: std::collections::BTreeMap<String, i64>,
+    /// The PostgreSQL timeline on which each shard was last seen streaming to the other region. The evacuation is
+    /// cancelled if a shard is on a later one after its demotion.
+    #[serde(skip_serializing_if = "std::collections::BTreeMap::is_empty")]
+    pub timelines: std::collections::BTreeMap<String, i64>,
 }
 
 /// The other region.

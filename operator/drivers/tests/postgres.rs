@@ -3,13 +3,18 @@
 // Test code may stop at the first surprise; clippy counts only the tests themselves as such, not what they call.
 #![allow(clippy::unwrap_used)]
 
-use shop_drivers::postgres::{Database, Login, PostgresError, connect, ensure_database, oldest_wal, space_and_backups};
+use shop_drivers::postgres::{
+    Database, Login, PostgresError, connect, ensure_database, oldest_wal, region, space_and_backups,
+};
 use shop_drivers::{Class, Report};
 use shop_kit_testbed::Postgres;
 use sqlx::{AssertSqlSafe, Connection};
 
 async fn superuser() -> Login {
-    let server = Postgres::shared().await.unwrap();
+    login_to(Postgres::shared().await.unwrap())
+}
+
+fn login_to(server: &Postgres) -> Login {
     Login {
         tls: None,
         host: server.host().to_owned(),
@@ -222,4 +227,18 @@ async fn failures_name_host_and_class() {
     };
     let error = ensure_database(&login, &reserved).await.unwrap_err();
     assert_eq!(error.class(), Class::Invalid, "{error}");
+}
+
+#[tokio::test]
+#[ignore = "needs datastore servers; ./shop test runs it"]
+async fn a_leader_reports_its_new_timeline_as_soon_as_it_is_promoted() {
+    let primary = Postgres::start().await.unwrap();
+    let standby = primary.standby().await.unwrap();
+    let state = async |server: &Postgres| {
+        let leader = region::read_leader(&login_to(server)).await.unwrap();
+        (leader.is_in_recovery, leader.timeline)
+    };
+    assert_eq!([state(&primary).await, state(&standby).await], [(false, 1), (true, 1)]);
+    run(&login_to(&standby), "select pg_promote()".into()).await;
+    assert_eq!(state(&standby).await, (false, 2));
 }

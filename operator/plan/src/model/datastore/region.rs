@@ -149,6 +149,8 @@ pub struct Leader {
     pub is_in_recovery: bool,
     /// The WAL position that it has written or replayed.
     pub position: i64,
+    /// The timeline that it writes. A server in recovery can report an earlier one than it replays.
+    pub timeline: i64,
     /// The ID of the last evacuation that its data has seen.
     pub handover: Option<String>,
     /// The bytes of WAL that the standby region lacks. `None` means that nothing is being streamed.

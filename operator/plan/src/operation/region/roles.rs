@@ -9,6 +9,7 @@ use shop_api::region::RegionPhase::{
     self, Active, Demoting, Fenced, HandedOver, Joining, Promoting, Rebuilding, Standby, Stopping, TakingOver, Unknown,
 };
 use shop_api::region::{Action, Handover};
+use std::collections::BTreeMap;
 
 /// An evacuation that is younger waits for a successor that does not answer, because one poll can fail on a busy node.
 const PATIENCE: SignedDuration = SignedDuration::from_mins(1);
@@ -261,6 +262,12 @@ impl Facts {
         leader.handover.as_ref() == self.own().handover.as_ref().map(|it| &it.id)
     }
 
+    fn of_leaders(&self, value: impl Fn(&Leader) -> i64) -> BTreeMap<String, i64> {
+        let leaders = self.regions.leaders.iter();
+        let values = leaders.filter_map(|(label, leader)| Some((label.clone(), value(leader.as_ref()?))));
+        values.collect()
+    }
+
     /// Ends an evacuation before the handover. The other region has not been offered anything yet.
     fn resume(&self) -> Role {
         let phase = if self.own().phase == Stopping {
@@ -312,7 +319,13 @@ impl Facts {
                 self.cancel(format!("{label} does not stream to the other region"))
             }
             Some(label) => self.stay(format!("waiting for {label} to stream to the other region again")),
-            None => self.role(Demoting, "demoting the databases"),
+            None => Role {
+                handover: Some(Handover {
+                    timelines: self.of_leaders(|leader| leader.timeline),
+                    ..self.own().handover.clone().unwrap_or_default()
+                }),
+                ..self.role(Demoting, "demoting the databases")
+            },
         }
     }
 
@@ -326,12 +339,14 @@ impl Facts {
         if let Some(label) = self.regions.shard_without(|_, leader| self.has_mark(leader)) {
             return self.cancel(format!("a failover of {label} has lost its last commit"));
         }
-        let leaders = self.regions.leaders.iter();
-        let positions = leaders.filter_map(|(label, leader)| Some((label.clone(), leader.as_ref()?.position)));
-        let handover = Handover {
-            positions: positions.collect(),
-            ..self.own().handover.clone().unwrap_or_default()
-        };
+        let mut handover = self.own().handover.clone().unwrap_or_default();
+        // The other region may be ahead of the new primary, and cannot be rewound now that this one is demoted.
+        let has_same_primary =
+            |label: &str, leader: &Leader| handover.timelines.get(label).is_none_or(|it| leader.timeline <= *it);
+        if let Some(label) = self.regions.shard_without(has_same_primary) {
+            return self.cancel(format!("{label} changed its primary just before its demotion"));
+        }
+        handover.positions = self.of_leaders(|leader| leader.position);
         self.enter(HandedOver, self.own().epoch.saturating_add(1), Some(handover))
     }
 

@@ -98,6 +98,7 @@ impl World {
             let leader = Leader {
                 is_in_recovery,
                 position: contents.position.try_into().ok()?,
+                timeline: 1,
                 handover: contents.handover.clone(),
                 lag_bytes: is_streaming.then_some(0),
                 last_commit: None,

@@ -1,15 +1,15 @@
 //! Two regions run the real rules against a model of their databases, in a random order and with stale observations.
 
+mod scenarios;
+
 use super::super::roles::Facts;
 use crate::component::region_link::replication::{Problem, Regions};
 use crate::datastore::region::{Leader, Record, is_promoted_from_standby, runs_built_in_services};
 use proptest::prelude::*;
-use proptest::test_runner::TestRunner;
 use shop_api::region::Action;
 use shop_api::region::RegionPhase::{
     self, Active, Demoting, Fenced, HandedOver, Promoting, Rebuilding, Standby, Stopping, TakingOver,
 };
-use std::cell::Cell;
 use std::collections::BTreeMap;
 
 const SHARDS: [&str; 2] = ["catalog-0", "orders-0"];
@@ -18,8 +18,10 @@ const SHARDS: [&str; 2] = ["catalog-0", "orders-0"];
 enum Entry {
     Order(u32),
     Mark(String),
-    /// What PostgreSQL writes at a promotion or a shutdown.
+    /// What PostgreSQL writes by itself, for example at a shutdown.
     Checkpoint(u32),
+    /// The start of the timeline with this number.
+    Promotion(u32),
 }
 
 #[derive(Clone, Debug, Default)]
@@ -53,8 +55,9 @@ enum Step {
     Configure(usize),
     Replicate(usize),
     Sell(usize),
-    /// A local failover to an asynchronous standby loses the mark of an evacuation.
-    LoseMark(usize),
+    Checkpoint(usize),
+    /// A local failover during an evacuation. It loses the last record, unless that is an order.
+    FailLocally(usize),
     ToggleLink,
     Request(Action),
 }
@@ -83,6 +86,16 @@ struct World {
     clock: u32,
     handovers: u32,
     rebuilds: u32,
+}
+
+impl Database {
+    fn timeline(&self) -> i64 {
+        let promotions = self.log.iter().filter_map(|entry| match entry {
+            Entry::Promotion(timeline) => Some(*timeline),
+            _ => None,
+        });
+        promotions.max().unwrap_or_default().into()
+    }
 }
 
 impl Region {
@@ -172,6 +185,7 @@ impl World {
                 let leader = |it: &Database, copy: &Database| Leader {
                     is_in_recovery: !it.is_primary,
                     position: it.log.len() as i64,
+                    timeline: it.timeline(),
                     handover: it.log.iter().rev().find_map(|entry| match entry {
                         Entry::Mark(id) => Some(id.clone()),
                         _ => None,
@@ -198,7 +212,12 @@ impl World {
                 let database = &mut own.databases[shard];
                 let is_primary = matches!(own.role.phase, Active | Stopping | Promoting);
                 if std::mem::replace(&mut database.is_primary, is_primary) != is_primary {
-                    database.log.push(Entry::Checkpoint(self.clock));
+                    let entry = if is_primary {
+                        Entry::Promotion
+                    } else {
+                        Entry::Checkpoint
+                    };
+                    database.log.push(entry(self.clock));
                 }
                 if let (Stopping, false, Some(handover)) = (own.role.phase, own.has_services, &own.role.handover)
                     && own.leaders[SHARDS[shard]].as_ref().and_then(|it| it.handover.as_ref()) != Some(&handover.id)
@@ -229,15 +248,18 @@ impl World {
                 own.databases[shard].log.push(Entry::Order(self.clock));
                 self.acknowledged.push((shard, Entry::Order(self.clock)));
             }
-            Step::LoseMark(shard) if matches!(own.role.phase, Stopping | Demoting) => {
-                let database = &mut own.databases[shard];
-                if database.is_primary && matches!(database.log.last(), Some(Entry::Mark(_))) {
-                    database.log.pop();
-                    database.log.push(Entry::Checkpoint(self.clock));
-                }
+            Step::Checkpoint(shard) if own.databases[shard].is_primary => {
+                own.databases[shard].log.push(Entry::Checkpoint(self.clock));
+            }
+            Step::FailLocally(shard)
+                if matches!(own.role.phase, Stopping | Demoting) && own.databases[shard].is_primary =>
+            {
+                let log = &mut own.databases[shard].log;
+                log.pop_if(|it| matches!(it, Entry::Mark(_) | Entry::Checkpoint(_)));
+                log.push(Entry::Promotion(self.clock));
             }
             Step::ToggleLink => self.is_linked = !self.is_linked,
-            Step::Replicate(_) | Step::Sell(_) | Step::LoseMark(_) => {}
+            Step::Replicate(_) | Step::Sell(_) | Step::Checkpoint(_) | Step::FailLocally(_) => {}
         }
     }
 
@@ -301,116 +323,4 @@ impl World {
         }
         Ok(())
     }
-}
-
-fn steps(actions: &'static [Action]) -> impl Strategy<Value = Vec<(usize, Step)>> {
-    let step = prop_oneof![
-        90 => prop::sample::select(&ROUND[..]),
-        8 => (0..2_usize).prop_map(Step::Sell),
-        2 => (0..2_usize).prop_map(Step::LoseMark),
-        1 => Just(Step::ToggleLink),
-        3 => prop::sample::select(actions).prop_map(Step::Request),
-    ];
-    prop::collection::vec((0..2_usize, step), 0..1200)
-}
-
-fn run(actions: &'static [Action], at_the_end: impl Fn(&mut World) -> Result<(), TestCaseError>) {
-    let mut runner = TestRunner::new(ProptestConfig {
-        failure_persistence: None,
-        ..ProptestConfig::with_cases(400)
-    });
-    let scenario = |(has_serving_standby, steps): (bool, Vec<(usize, Step)>)| {
-        let mut world = World::new(has_serving_standby);
-        for (side, step) in steps {
-            world.step(side, step);
-            world.check()?;
-        }
-        world.settle()?;
-        at_the_end(&mut world)
-    };
-    runner.run(&(any::<bool>(), steps(actions)), scenario).unwrap();
-}
-
-#[test]
-fn evacuations_lose_no_order_and_never_have_two_writers() {
-    let handovers = Cell::new(0);
-    run(&[Action::Evacuate, Action::Evacuate, Action::Cancel], |world| {
-        handovers.set(handovers.get() + world.handovers);
-        let phases = world.phases();
-        prop_assert!([[Active, Standby], [Standby, Active]].contains(&phases), "{phases:?}");
-        Ok(())
-    });
-    assert!(handovers.get() > 100, "only {} evacuations ended", handovers.get());
-}
-
-#[test]
-fn after_any_failovers_one_region_serves_and_the_other_is_its_standby_or_fenced() {
-    let fenced = Cell::new(0);
-    let has_one_writer =
-        |world: &World| matches!(world.phases(), [Active, Standby | Fenced] | [Standby | Fenced, Active]);
-    run(&[Action::Evacuate, Action::Cancel, Action::Failover], |world| {
-        fenced.set(fenced.get() + u32::from(world.phases().contains(&Fenced)));
-        // A person decides between equal claims, and between two fenced regions.
-        if !has_one_writer(world) {
-            let side = usize::from(world.phases()[0] == Standby);
-            world.step(side, Step::Request(Action::Failover));
-            world.settle()?;
-        }
-        let (phases, [east, west]) = (world.phases(), &world.regions);
-        prop_assert!(
-            has_one_writer(world) && east.can_sell() != west.can_sell(),
-            "{phases:?}"
-        );
-        if phases.contains(&Standby) {
-            prop_assert_eq!(&east.databases[1].log, &west.databases[1].log);
-        }
-        Ok(())
-    });
-    assert!(fenced.get() > 50, "only {} regions were fenced", fenced.get());
-}
-
-#[test]
-fn whatever_is_requested_one_region_keeps_its_data_and_a_person_can_restore_the_standby() {
-    let rebuilds = Cell::new(0);
-    run(&Action::ALL, |world| {
-        let is_redundant = |world: &World| matches!(world.phases(), [Active, Standby] | [Standby, Active]);
-        if !is_redundant(world) {
-            let rank = |it: &Region| {
-                (
-                    it.databases.iter().all(|it| !it.is_deleted),
-                    it.role.phase != Rebuilding,
-                    it.role.epoch,
-                )
-            };
-            let kept = usize::from(rank(&world.regions[1]) > rank(&world.regions[0]));
-            for (side, action) in [
-                (kept, Action::Cancel),
-                (kept, Action::Failover),
-                (1 - kept, Action::Rebuild),
-            ] {
-                world.step(side, Step::Request(action));
-                world.settle()?;
-            }
-        }
-        prop_assert!(is_redundant(world), "{:?}", world.phases());
-        prop_assert_eq!(&world.regions[0].databases[1].log, &world.regions[1].databases[1].log);
-        rebuilds.set(rebuilds.get() + world.rebuilds);
-        Ok(())
-    });
-    assert!(rebuilds.get() > 100, "only {} rebuilds ended", rebuilds.get());
-}
-
-#[test]
-fn an_evacuation_waits_for_a_standby_that_a_local_failover_has_left_ahead() {
-    use Step::*;
-    let mut world = World::new(false);
-    for step in [PollPeer, PollLeaders, Request(Action::Evacuate), Configure(0)] {
-        world.step(0, step);
-    }
-    world.step(1, Replicate(0));
-    for step in [LoseMark(0), Configure(0), Configure(1), PollLeaders, Decide] {
-        world.step(0, step);
-    }
-    world.settle().unwrap();
-    assert_eq!(world.phases(), [Standby, Active]);
 }
