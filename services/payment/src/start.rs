@@ -97,10 +97,9 @@ pub fn work(config: WorkConfig, registry: &Registry, stop: CancellationToken) ->
 pub fn migrate(storage: Storage, deadline: Instant) -> BoxFuture<'static, anyhow::Result<()>> {
     async move {
         storage.central.migrate(migrator(), MIGRATIONS_TABLE, deadline).await?;
-        let central = storage.central.pool();
-        let progress = transfer::read(&central).await;
-        central.close().await;
-        if progress?.is_some() {
+        let read = |pool| async move { transfer::read(&pool).await };
+        let progress = storage.central.read_at_start(deadline, read).await?;
+        if progress.is_some() {
             let orders = storage.orders.context(
                 "this shop's payments are stored in the shards of orders: set spec.postgres.paymentsDatabase to orders",
             )?;

@@ -134,10 +134,9 @@ pub fn work(config: WorkConfig, registry: &Registry, stop: CancellationToken) ->
 pub fn migrate(storage: Storage, deadline: Instant) -> BoxFuture<'static, anyhow::Result<()>> {
     async move {
         storage.catalog.migrate(migrator(), MIGRATIONS_TABLE, deadline).await?;
-        let catalog = storage.catalog.pool();
-        let progress = transfer::read(&catalog).await;
-        catalog.close().await;
-        if progress?.is_some() {
+        let read = |pool| async move { transfer::read(&pool).await };
+        let progress = storage.catalog.read_at_start(deadline, read).await?;
+        if progress.is_some() {
             let hint = "this shop's descriptions are stored in the database content: set spec.postgres.content";
             let (shards, deadline) = (
                 storage.content.context(hint)?,

@@ -76,11 +76,10 @@ pub fn migrate(storage: Storage, deadline: Instant) -> BoxFuture<'static, anyhow
         if let Some(analytics) = storage.analytics {
             return Ok(analytics.migrate(migrator(), MIGRATIONS_TABLE, deadline).await?);
         }
-        let catalog = storage.catalog.pool();
-        let state = transfer::read(&catalog).await;
-        catalog.close().await;
+        let read = |pool| async move { transfer::read(&pool).await };
+        let state = storage.catalog.read_at_start(deadline, read).await?;
         anyhow::ensure!(
-            state?.is_none(),
+            state.is_none(),
             "this shop's recommendations and analytics are stored in the database analytics: set spec.postgres.analytics"
         );
         Ok(())

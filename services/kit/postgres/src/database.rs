@@ -1,7 +1,7 @@
 //! From settings to databases: pools for ordinary statements, and migrations at the primaries. `table` keeps the
 //! versions of one service's tables, because several services share a database.
 
-use crate::migrate::UNREACHABLE;
+use crate::migrate::{UNREACHABLE, while_unavailable};
 use crate::routes::Routes;
 use crate::{
     Credentials, DatabaseSettings, OrdersSettings, Pool, ProductShardSettings, Shard, ShardedPool, ShardsError,
@@ -26,6 +26,18 @@ impl DatabaseSettings {
     pub async fn migrate(&self, migrator: Migrator, table: &'static str, deadline: Instant) -> Result<(), StoreError> {
         let (at, role) = (&self.primary, &self.credentials);
         migrate(&self.tier(), at, role, self.timeouts, migrator, table, deadline).await
+    }
+
+    /// Reads through the pooler at the start of a process. The pooler can find a new primary later than the migration
+    /// has, so this retries until the deadline while the database is unavailable.
+    pub async fn read_at_start<T, F>(&self, deadline: Instant, read: impl Fn(Pool) -> F) -> Result<T, StoreError>
+    where
+        F: Future<Output = Result<T, StoreError>>,
+    {
+        let pool = self.pool();
+        let outcome = while_unavailable(deadline, || read(pool.clone())).await;
+        pool.close().await;
+        outcome
     }
 
     fn tier(&self) -> String {

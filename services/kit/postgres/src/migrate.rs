@@ -34,18 +34,27 @@ pub async fn migrate(
     // Those of a later release, which was rolled back or is being rolled out.
     migrator.set_ignore_missing(true);
     let tier: Arc<str> = tier.into();
+    let attempt = || async {
+        let outcome = attempt_where_served(primary, credentials, timeouts, &migrator, table).await;
+        outcome.map_err(|error| StoreError::of(&tier, &error))
+    };
+    while_unavailable(deadline, attempt).await?;
+    tracing::info!(tier = &*tier, "migrated");
+    Ok(())
+}
+
+/// Repeats an attempt until the database answers or the deadline has come.
+pub(crate) async fn while_unavailable<T, F>(deadline: Instant, attempt: impl Fn() -> F) -> Result<T, StoreError>
+where
+    F: Future<Output = Result<T, StoreError>>,
+{
     loop {
-        let error = match attempt_where_served(primary, credentials, timeouts, &migrator, table).await {
-            Ok(()) => {
-                tracing::info!(tier = &*tier, "migrated");
-                return Ok(());
+        match attempt().await {
+            Err(error) if error.is_unavailable() && Instant::now() + PAUSE < deadline => {
+                tracing::info!("{error}; trying again");
             }
-            Err(error) => StoreError::of(&tier, &error),
-        };
-        if !error.is_unavailable() || Instant::now() + PAUSE >= deadline {
-            return Err(error);
+            outcome => return outcome,
         }
-        tracing::info!("{error}; trying again");
         tokio::time::sleep(PAUSE).await;
     }
 }

@@ -10,6 +10,7 @@ mod process;
 mod secrets;
 mod sells;
 mod shop;
+mod starts;
 mod stories;
 mod traces;
 mod upgrades;
