@@ -5,19 +5,22 @@ use crate::environment::{Servers, environment};
 use crate::process::SERVER;
 use anyhow::Result;
 use shop_contract::env;
+use shop_kit_postgres::Timeouts;
 use std::net::Ipv4Addr;
+use std::time::{Duration, Instant};
 use tokio::io::copy_bidirectional;
 use tokio::net::{TcpListener, TcpStream};
 
-/// Returns the port of a relay that closes its first two connections, as a pooler does that has no primary yet.
+/// Returns the port of a relay that closes every connection at first, for longer than one statement waits for a connection.
 async fn late_pooler(host: String, port: u16) -> Result<u16> {
     let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).await?;
     let own_port = listener.local_addr()?.port();
     tokio::spawn(async move {
-        for _ in 0..2 {
-            drop(listener.accept().await);
-        }
+        let (silence, mut first_attempt) = (Timeouts::default().acquire + Duration::from_secs(2), None);
         while let Ok((mut client, _)) = listener.accept().await {
+            if first_attempt.get_or_insert_with(Instant::now).elapsed() < silence {
+                continue;
+            }
             let host = host.clone();
             tokio::spawn(async move {
                 let mut server = TcpStream::connect((host, port)).await?;
@@ -32,17 +35,18 @@ async fn late_pooler(host: String, port: u16) -> Result<u16> {
 #[ignore = "needs datastore servers; ./shop test runs it"]
 async fn a_service_waits_for_a_pooler_that_answers_later_than_the_primary() -> Result<()> {
     let servers = Datastores::start(&[]).await?;
-    for (service, host, port) in [
-        ("product", env::CATALOG_HOST, env::CATALOG_PORT),
-        ("inventory", env::CATALOG_HOST, env::CATALOG_PORT),
-        ("recommendation", env::CATALOG_HOST, env::CATALOG_PORT),
-        ("payment", env::PAYMENTS_HOST, env::PAYMENTS_PORT),
-    ] {
+    let starts = async |service, host, port| {
         let pooler = late_pooler(servers.postgres.host().to_owned(), servers.postgres.port()).await?;
         let mut environment = servers.environment.clone();
         environment.extend([(host, Ipv4Addr::LOCALHOST.to_string()), (port, pooler.to_string())]);
-        run(SERVER, &["migrate", service], &environment).await?;
-    }
+        run(SERVER, &["migrate", service], &environment).await
+    };
+    tokio::try_join!(
+        starts("product", env::CATALOG_HOST, env::CATALOG_PORT),
+        starts("inventory", env::CATALOG_HOST, env::CATALOG_PORT),
+        starts("recommendation", env::CATALOG_HOST, env::CATALOG_PORT),
+        starts("payment", env::PAYMENTS_HOST, env::PAYMENTS_PORT),
+    )?;
     Ok(())
 }
 
