@@ -183,7 +183,7 @@ const ALL_AT_ONCE: &str = "--test-threads=64";
 pub const UPGRADE: &str = "upgrade_from_release::";
 
 /// Long or random: `./shop soak` has them.
-pub const LONG: [&str; 33] = [
+pub const LONG: [&str; 34] = [
     UPGRADE,
     "load_balancer::",
     "zones::a_database_is_protected",
@@ -192,6 +192,7 @@ pub const LONG: [&str; 33] = [
     "engines::zones::",
     "moves::",
     "overlapping_operations::",
+    "region_faults::",
     "resizes::",
     "alerts_reach_their_receivers",
     "deleted_children_come_back",

@@ -1,11 +1,15 @@
 //! Two regions of a shop. Two namespaces stand for the two clusters: each has its own ShopDeployment, certificate authority
 //! and datastores, and they communicate only through their links, with a round trip of 60 ms.
 
+pub mod checkouts;
 mod latency;
+mod stopped;
 mod wire;
 mod witness;
 
-pub use witness::Isolation;
+pub use stopped::Stopped;
+pub use wire::{Site, Wire};
+pub use witness::WitnessDistance;
 
 use crate::pod::is_ready;
 use crate::status::{condition, summary};
@@ -18,7 +22,6 @@ use serde_json::{Value, json};
 use shop_api::condition::{DEGRADED, RECONCILING, REGION_REPLICATING};
 use shop_api::region::{REGION_ANNOTATION, RegionPhase};
 use std::net::SocketAddr;
-use wire::Wire;
 
 const LINK_SECRET: &str = "region-link";
 const LINK_PODS: &str = "app.kubernetes.io/component=region-link";
@@ -26,7 +29,7 @@ const LINK_PODS: &str = "app.kubernetes.io/component=region-link";
 pub struct Regions {
     pub east: Shop,
     pub west: Shop,
-    wire: Wire,
+    pub wire: Wire,
 }
 
 async fn create_secret(shop: &Shop, secret: Secret) {

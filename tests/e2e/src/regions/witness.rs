@@ -1,27 +1,40 @@
 //! Synchronous replication between the two namespaces of [`Regions`]. A third namespace stands for the witness's site.
 
-use super::{LINK_PODS, Regions, create_secret};
-use crate::{SOON, Shop, eventually};
+use super::{Regions, create_secret};
+use crate::{SOON, eventually};
 use anyhow::Context;
 use k8s_openapi::api::core::v1::{Secret, ServiceAccount};
 use k8s_openapi::api::rbac::v1::{Role, RoleBinding};
 use k8s_openapi::{ByteString, NamespaceResourceScope};
+use kube::Resource;
 use kube::api::PostParams;
-use kube::{Resource, ResourceExt};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 use shop_api::condition::REGION_REDUNDANT;
-use shop_faults::process::{Signal, signal};
 use std::fmt::Debug;
 
 const NAME: &str = "witness";
+const API_SERVER: &str = "kubernetes.default.svc";
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum WitnessDistance {
+    /// The links reach the API server directly.
+    Near,
+    /// They reach it through the wire, which adds its round trip and its faults.
+    Far,
+}
 
 impl Regions {
     /// Follows the steps of docs/automatic-region-failover.md, and makes the standby region serve customers in the same edit.
-    pub async fn make_synchronous(&self, namespace: &str) {
-        let kubeconfig = self.create_witness(namespace).await;
-        for shop in [&self.east, &self.west] {
+    pub async fn make_synchronous(&self, namespace: &str, distance: WitnessDistance) {
+        let mut kubeconfig = self.create_witness(namespace).await;
+        for (shop, proxy) in [&self.east, &self.west].into_iter().zip(self.wire.witness_addresses) {
+            if distance == WitnessDistance::Far {
+                let cluster = &mut kubeconfig["clusters"][0]["cluster"];
+                cluster["server"] = json!(format!("https://{proxy}"));
+                cluster["tls-server-name"] = json!(API_SERVER);
+            }
             let secret = json!({"metadata": {"name": NAME}, "stringData": {"kubeconfig": kubeconfig.to_string()}});
             create_secret(shop, serde_json::from_value(secret).expect("a Secret")).await;
             let witness = json!({"kubeconfigSecretRef": {"name": NAME}});
@@ -70,33 +83,12 @@ impl Regions {
         let issued = || async { secrets.get(NAME).await?.data.context("no token yet") };
         let data = eventually(SOON, "the witness's token is issued", issued).await;
         let ByteString(token) = &data["token"];
-        let cluster = json!({"server": "https://kubernetes.default.svc", "certificate-authority-data": data["ca.crt"]});
+        let cluster = json!({"server": format!("https://{API_SERVER}"), "certificate-authority-data": data["ca.crt"]});
         json!({
             "current-context": NAME,
             "clusters": [{"name": NAME, "cluster": cluster}],
             "contexts": [{"name": NAME, "context": {"cluster": NAME, "user": NAME, "namespace": namespace}}],
             "users": [{"name": NAME, "user": {"token": String::from_utf8_lossy(token)}}],
         })
-    }
-}
-
-/// Stops the processes of a region's link until it is dropped. The region then reaches neither the other region nor the
-/// witness, while its gateway, services and databases keep running.
-pub struct Isolation(Vec<String>);
-
-impl Isolation {
-    pub async fn of(shop: &Shop) -> Self {
-        let pods = shop.pods(LINK_PODS).await.expect("pods can be listed");
-        let isolation = Self(pods.iter().filter_map(ResourceExt::uid).collect());
-        signal(Signal::Stop, &isolation.0).expect("the link is stopped");
-        isolation
-    }
-}
-
-impl Drop for Isolation {
-    fn drop(&mut self) {
-        if let Err(error) = signal(Signal::Continue, &self.0) {
-            eprintln!("the link stays stopped: {error:#}");
-        }
     }
 }

@@ -49,6 +49,7 @@ mod rate_limit_is_exact;
 mod readiness_reasons;
 mod redis_recovery;
 mod refuses_bad_specs;
+mod region_faults;
 mod regions;
 mod replication_slots;
 mod resizes;

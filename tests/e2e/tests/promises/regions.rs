@@ -15,7 +15,7 @@ use shop_e2e::catalogue::PRODUCT;
 use shop_e2e::customers::BackgroundOrders;
 use shop_e2e::fixture::alone;
 use shop_e2e::operator::Operator;
-use shop_e2e::regions::{Isolation, Regions, until_phase};
+use shop_e2e::regions::{Regions, Stopped, WitnessDistance, until_phase};
 use shop_e2e::{Customer, SOON, Shop, TIMEOUT, eventually, ledger};
 use std::cell::Cell;
 use std::panic::{AssertUnwindSafe, resume_unwind};
@@ -215,7 +215,7 @@ async fn fail_over_to_a_passive_standby(regions: &Regions, orders: &mut Vec<Uuid
     let customer = eventually(SOON, "a customer registers", register).await;
     orders.push(buy_in(east, &customer).await);
 
-    let (isolation, begun) = (Isolation::of(east).await, Instant::now());
+    let (isolation, begun) = (Stopped::link(east).await, Instant::now());
     orders.push(buy_in(west, &customer).await);
     eprintln!("passive standby: next order after {:.0?}", begun.elapsed());
     drop(isolation);
@@ -251,7 +251,7 @@ async fn a_shop_is_evacuated_fails_over_and_passes_the_region_drills() {
         fail_over(&regions, &customer, &mut orders).await;
         audit(east, &orders).await;
 
-        regions.make_synchronous(WITNESS).await;
+        regions.make_synchronous(WITNESS, WitnessDistance::Near).await;
         let operator = Operator::of(&east.cluster).await;
         let shops = format!("drills.shops={{default/demo,{}/tiny,{WEST}/tiny}}", east.namespace());
         operator.upgrade_with(&shops).await;

@@ -111,7 +111,7 @@ pub enum RoundKind {
 const RANDOM: &[&str] = &["drift_repair::"];
 
 /// For all of them and the long ones.
-const MINUTES: u64 = 340;
+const MINUTES: u64 = 360;
 
 /// Kills of the operator during one bring-up.
 const KILLS: &str = "10";
