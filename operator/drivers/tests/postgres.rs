@@ -239,6 +239,10 @@ async fn a_leader_reports_its_new_timeline_as_soon_as_it_is_promoted() {
         (leader.is_in_recovery, leader.timeline)
     };
     assert_eq!([state(&primary).await, state(&standby).await], [(false, 1), (true, 1)]);
+    // Dirty buffers prolong the checkpoint after the promotion, and the control file has the old timeline until it ends.
+    let fill = "create table filler as select generate_series(1, 100000)";
+    run(&login_to(&primary), fill.into()).await;
+    primary.shut_down(true).await.unwrap();
     run(&login_to(&standby), "select pg_promote()".into()).await;
     assert_eq!(state(&standby).await, (false, 2));
 }
