@@ -3,6 +3,7 @@
 //! apart from "not there".
 
 mod entry;
+mod removals;
 mod shops;
 mod store;
 
@@ -102,7 +103,11 @@ impl Cache {
         let shop = shop_of(meta)?;
         let is_it =
             |name: &String, known: &Entry| Some(name) == meta.name.as_ref() && Some(&known.uid) == meta.uid.as_ref();
-        self.store(kind).remove(&shop, is_it).then_some(shop)
+        let mut store = self.store(kind);
+        if let (Some(name), Some(version)) = (&meta.name, &meta.resource_version) {
+            store.record_removal(&shop, name, version);
+        }
+        store.remove(&shop, is_it).then_some(shop)
     }
 
     /// The first (or a renewed) list of a kind in a scope is complete: what it did not hold is gone.

@@ -57,6 +57,19 @@ fn how_far_a_patroni_is_wakes_nobody_but_its_role_does() {
     assert_eq!(put("7", "300", "primary"), [demo()]);
 }
 
+#[test]
+fn a_late_response_to_a_write_does_not_bring_back_a_deleted_object() {
+    let cache = Cache::default();
+    let kind = index_of("StatefulSet").expect("known");
+    let response = object("demo-redis", "10");
+    cache.put(kind, &response);
+    cache.remove(kind, &object("demo-redis", "11").metadata);
+    assert_eq!(cache.put(kind, &response), []);
+    assert_eq!(cache.names(&demo(), kind), Vec::<String>::new());
+    // A watch also reports a removal when an object loses its label, which the operator then restores.
+    assert_eq!(cache.put(kind, &object("demo-redis", "12")), [demo()]);
+}
+
 /// Of a StatefulSet that is replaced the successor is known before the watch tells the end.
 #[test]
 fn late_news_of_an_object_that_is_gone_leave_its_successor() {
