@@ -2,8 +2,8 @@
 //! in a namespace of its own. Whatever happens in the test, the namespace is removed or the demo shop's spec is put
 //! back; then the panic goes on.
 //!
-//! On each of the three kinds one test runs at a time; what concerns the operator itself or the whole cluster runs
-//! `alone`. Nothing hangs: a test has 10 minutes unless it asks for more, and all of them together have [`RUN`].
+//! On each of the three kinds one test runs at a time, and a second tiny shop can follow an exclusive start. What concerns
+//! the operator itself or the whole cluster runs `alone`. Nothing hangs: a test has 10 minutes unless it asks for more, and all of them together have [`RUN`].
 
 use std::any::Any;
 use std::future::Future;
@@ -22,10 +22,10 @@ use crate::spec::merge;
 use crate::waiting::within;
 use crate::{Cluster, Shop, TIMEOUT, eventually};
 
-/// For all tests together: then those under way are ended and the others fail at once. `./shop test` gives them 45 minutes.
+/// For all tests together: then those under way are ended and the others fail at once. `./shop test` gives them 53 minutes.
 static RUN: LazyLock<Duration> = LazyLock::new(|| {
     let [all, steady] = ["SHOP_E2E_MINUTES", "SHOP_E2E_STEADY_MINUTES"].map(crate::seed::number);
-    Duration::from_secs(60 * (all.unwrap_or(42) + steady.unwrap_or(0)))
+    Duration::from_secs(60 * (all.unwrap_or(50) + steady.unwrap_or(0)))
 });
 static BEGAN: LazyLock<Instant> = LazyLock::new(Instant::now);
 /// All tests begin together; within this time each one that runs alone stands in the queue.
@@ -71,6 +71,7 @@ impl Exclusive {
 pub struct Fixture {
     limit: Duration,
     alone: bool,
+    other_namespaces: &'static [&'static str],
 }
 
 /// With more time than others, for what starts or restarts many pods.
@@ -78,6 +79,7 @@ pub fn minutes(minutes: u64) -> Fixture {
     Fixture {
         limit: Duration::from_secs(minutes * 60),
         alone: false,
+        other_namespaces: &[],
     }
 }
 
@@ -103,6 +105,14 @@ impl Fixture {
         Self { limit, ..self }
     }
 
+    /// Namespaces that the test creates itself. They are removed with its own, also after a failure.
+    pub fn removing(self, other_namespaces: &'static [&'static str]) -> Self {
+        Self {
+            other_namespaces,
+            ..self
+        }
+    }
+
     /// A tiny shop (one pod per tier) in the new namespace `e2e-<name>`, not yet created; `change` is merged into its spec.
     pub async fn with_tiny_shop<F: Future<Output = ()>>(self, name: &str, change: Value, test: impl FnOnce(Shop) -> F) {
         self.in_namespace(name, async |cluster, namespace| {
@@ -120,12 +130,16 @@ impl Fixture {
         test: impl FnOnce(Shop, Exclusive) -> F,
     ) {
         LazyLock::force(&BEGAN);
+        // The lock is fair: a test that runs alone and queues behind this one would keep all others out until both have ended.
+        tokio::time::sleep(ALONE_FIRST / 2).await;
         let exclusive = Exclusive(CLUSTER.write().await);
-        Self::in_new_namespace(name, async |cluster, namespace| {
+        self.in_new_namespace(name, async |cluster, namespace| {
             let shop = Shop::tiny(&cluster, &namespace, change);
             self.test_on(&shop, |shop| test(shop, exclusive)).await;
         })
         .await;
+        // Another shop can use the CPU time that this one has left.
+        TINY_SHOP.add_permits(1);
     }
 
     /// The tiny shop that the promises of [`LIFE`] share. `Shop::comes_up` makes it, or changes what the test before
@@ -195,16 +209,24 @@ impl Fixture {
     }
 
     async fn in_namespace(self, name: &str, test: impl AsyncFnOnce(Cluster, String)) {
+        if !self.alone {
+            // The longest tests queue first, so that none of them is left to run by itself at the end.
+            tokio::time::sleep(Duration::from_hours(1).saturating_sub(self.limit) / 1000).await;
+        }
         let _turn = self.turn(&TINY_SHOP).await;
-        Self::in_new_namespace(name, test).await;
+        self.in_new_namespace(name, test).await;
     }
 
-    async fn in_new_namespace(name: &str, test: impl AsyncFnOnce(Cluster, String)) {
+    async fn in_new_namespace(self, name: &str, test: impl AsyncFnOnce(Cluster, String)) {
         let (begun, cluster) = (Instant::now(), Cluster::connect().await);
         let namespace = format!("e2e-{name}");
         cluster.create_namespace(&namespace).await;
         let tested = caught(test(cluster.clone(), namespace.clone())).await;
-        let remove = cluster.begin_to_delete_namespace(&namespace);
+        let remove = async {
+            for namespace in [&*namespace].iter().chain(self.other_namespaces) {
+                cluster.begin_to_delete_namespace(namespace).await;
+            }
+        };
         finish(begun, tested, caught(within(TIMEOUT, remove)).await);
     }
 

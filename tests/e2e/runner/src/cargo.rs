@@ -28,7 +28,7 @@ use shop_dev::workspace::Workspace;
 pub const END_TO_END: [&str; 2] = ["--test", "promises"];
 
 /// What hangs is ended: no run of tests takes as long, on the slowest machine seen.
-const LIMIT: Duration = Duration::from_secs(45 * 60);
+const LIMIT: Duration = Duration::from_mins(53);
 
 /// The names of the [`lanes`] in which the tests without a cluster run.
 const LANES: [&str; 2] = ["a", "b"];

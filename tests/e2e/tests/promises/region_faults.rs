@@ -209,11 +209,8 @@ async fn no_fault_between_the_regions_loses_an_acknowledged_order() {
             "{} of {attempts} checkouts were acknowledged, and kept",
             acknowledged.len()
         );
-        for namespace in [WEST, WITNESS] {
-            regions.west.cluster.begin_to_delete_namespace(namespace).await;
-        }
     };
     let spec = json!({"services": null, "postgres": {"orders": {"replicas": 1}}});
-    let fixture = alone().minutes(10 + 20 * rounds);
+    let fixture = alone().minutes(10 + 20 * rounds).removing(&[WEST, WITNESS]);
     fixture.with_tiny_shop("region-faults-east", spec, test).await;
 }

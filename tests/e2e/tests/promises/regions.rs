@@ -301,13 +301,17 @@ async fn a_shop_is_evacuated_fails_over_and_passes_the_region_drills() {
             Ok(())
         })
         .await;
-        assert_eq!(east.pod_names(SERVICES).await, Vec::<String>::new());
-        for namespace in [WEST, WITNESS] {
-            west.cluster.begin_to_delete_namespace(namespace).await;
-        }
+        // A region can be rebuilt before the pods of its last turn have terminated.
+        eventually(SOON, "the dropped region runs no services", || async {
+            let pods = east.pod_names(SERVICES).await;
+            ensure!(pods.is_empty(), "{pods:?}");
+            Ok(())
+        })
+        .await;
     };
     let spec = json!({"services": null, "postgres": {"orders": {"replicas": 1}}});
     // An evacuation is refused while a starved database does not answer in time.
     let limit = 25 + 10 * rounds.unwrap_or(0);
-    alone().minutes(limit).with_tiny_shop("region-east", spec, test).await;
+    let fixture = alone().minutes(limit).removing(&[WEST, WITNESS]);
+    fixture.with_tiny_shop("region-east", spec, test).await;
 }
