@@ -8,6 +8,7 @@ use anyhow::{Context, Result};
 use serde::{Deserialize, Serialize};
 
 use crate::cluster::address::Family;
+use crate::cluster::site::Site;
 use crate::failure::Failure;
 use crate::place::{Build, Place};
 use crate::tools::kubernetes::{HAS_PACKAGES, Kubernetes};
@@ -34,6 +35,8 @@ pub struct Choice {
     /// The demo shop has not been given its storefront pictures and observability yet.
     #[serde(default)]
     pub is_minimal: bool,
+    #[serde(default)]
+    pub has_two_regions: bool,
 }
 
 fn from_source() -> Kubernetes {
@@ -49,13 +52,24 @@ const DEFAULT: Choice = Choice {
     kubernetes: Kubernetes::DEFAULT,
     is_release: false,
     is_minimal: true,
+    has_two_regions: false,
+};
+
+/// Two clusters and their shops must fit one machine.
+const TWO_REGIONS: Choice = Choice {
+    nodes: 1,
+    size: Size::Tiny,
+    engines: Some(Switch::Off),
+    backups: Some(Switch::Off),
+    has_two_regions: true,
+    ..DEFAULT
 };
 
 impl Choice {
     /// What is asked for, else what was kept, else the usual.
     pub fn make(place: &Place, flags: &Up) -> Result<Choice> {
         let kept = kept(place);
-        let chosen = choose(kept, flags.nodes, flags.size, flags.ipv6)?;
+        let chosen = choose(choose_regions(kept, flags)?, flags.nodes, flags.size, flags.ipv6)?;
         // The data of etcd and containerd belong to their versions.
         let created = kept
             .filter(|_| place.state().join("etcd").exists())
@@ -124,6 +138,18 @@ pub fn family(place: &Place) -> Family {
     kept(place).unwrap_or(DEFAULT).family
 }
 
+pub fn has_two_regions(place: &Place) -> bool {
+    kept(place).unwrap_or(DEFAULT).has_two_regions
+}
+
+pub fn sites(place: &Place) -> &'static [Site] {
+    if has_two_regions(place) {
+        &Site::ALL
+    } else {
+        &[Site::East]
+    }
+}
+
 /// The version of Kubernetes that this checkout's cluster has or will have.
 pub fn kubernetes(place: &Place) -> Kubernetes {
     kept(place).unwrap_or(DEFAULT).kubernetes
@@ -145,6 +171,31 @@ fn choose_version(created: Option<Kubernetes>, asked: Kubernetes) -> Result<Kube
             &format!("--kubernetes {}", asked.name()),
         )),
         None => Ok(asked),
+    }
+}
+
+/// Returns the choice that the other flags change.
+fn choose_regions(kept: Option<Choice>, flags: &Up) -> Result<Option<Choice>, Failure> {
+    let has_two = kept.is_some_and(|kept| kept.has_two_regions);
+    let wants_two = flags.regions.map_or(has_two, |regions| regions == 2);
+    match (kept, has_two, wants_two) {
+        (Some(_), false, true) => return Err(only_anew("one region, but two were requested", "--regions 2")),
+        (_, true, false) => return Err(only_anew("two regions, but this command needs one", "--regions 1")),
+        (_, false, false) => return Ok(kept),
+        _ => {}
+    }
+    let conflicts = [
+        (flags.ipv6, "--ipv6"),
+        (flags.size.is_some_and(|size| size != Size::Tiny), "--size"),
+        (flags.engines == Some(Switch::On), "--engines on"),
+        (flags.backups == Some(Switch::On), "--backups on"),
+    ];
+    match conflicts.iter().find(|(is_given, _)| *is_given) {
+        Some((_, flag)) => Err(Failure::new(
+            "with two regions, the demo is a tiny shop on IPv4, without engines or backups",
+        )
+        .way_out(format!("omit {flag}"))),
+        None => Ok(kept.or(Some(TWO_REGIONS))),
     }
 }
 
@@ -217,6 +268,35 @@ mod tests {
     }
 
     #[test]
+    fn a_cluster_keeps_its_number_of_regions() {
+        let asking = |regions| Up {
+            regions,
+            ..Up::default()
+        };
+        assert_eq!(choose_regions(None, &asking(Some(2))).unwrap(), Some(TWO_REGIONS));
+        assert_eq!(choose_regions(None, &asking(None)).unwrap(), None);
+        assert_eq!(
+            choose_regions(Some(TWO_REGIONS), &asking(None)).unwrap(),
+            Some(TWO_REGIONS)
+        );
+        for (kept, regions) in [(DEFAULT, 2), (TWO_REGIONS, 1)] {
+            let refused = choose_regions(Some(kept), &asking(Some(regions))).unwrap_err();
+            assert!(refused.way_out.unwrap().contains(&format!("--regions {regions}")));
+        }
+    }
+
+    #[test]
+    fn two_regions_refuse_what_they_cannot_run() {
+        let flags = Up {
+            engines: Some(Switch::On),
+            ..Up::default()
+        };
+        let refused = choose_regions(Some(TWO_REGIONS), &flags).unwrap_err();
+        assert_eq!(refused.way_out.unwrap(), "omit --engines on");
+        assert!(choose_regions(Some(DEFAULT), &flags).is_ok());
+    }
+
+    #[test]
     fn a_shop_keeps_its_shards() {
         let lean = choose(None, None, Some(Size::Lean), false).unwrap();
         for (kept, size) in [(lean, Size::Small), (DEFAULT, Size::Lean)] {
@@ -257,6 +337,7 @@ mod tests {
             checkout: folder.path().to_path_buf(),
             cache: folder.path().join("cache"),
             build: Build::Release,
+            site: Site::East,
         };
         std::fs::create_dir(place.state()).unwrap();
         KEPT.keep(&place).unwrap();

@@ -95,6 +95,11 @@ impl Kube {
         }
     }
 
+    /// For an object that somebody else manages afterwards.
+    pub fn create(&self, object: &Value) -> Result<()> {
+        command::output_with_input(&mut self.kubectl(&["create", "-f", "-"]), &serde_json::to_vec(object)?).map(drop)
+    }
+
     /// What no other cluster has, also when it goes by the same name.
     pub fn identity(&self) -> Result<String> {
         self.run(&["get", "namespace", "kube-system", "-o", "jsonpath={.metadata.uid}"])

@@ -9,6 +9,7 @@ use anyhow::{Context, Result, bail};
 use sha2::{Digest, Sha256};
 
 use crate::architecture::Architecture;
+use crate::cluster::site::Site;
 
 /// The one folder that every checkout on a machine shares while a cluster runs.
 pub const RUNTIME: &str = "/run/shop-operator";
@@ -24,6 +25,8 @@ pub struct Place {
     pub checkout: PathBuf,
     pub cache: PathBuf,
     pub build: Build,
+    /// Whose cluster the paths and the clients refer to.
+    pub site: Site,
 }
 
 /// How the workspace's programs are compiled.
@@ -83,6 +86,7 @@ impl Place {
             checkout,
             cache,
             build: Build::Quick,
+            site: Site::East,
         })
     }
 
@@ -97,6 +101,19 @@ impl Place {
 
     pub fn state(&self) -> PathBuf {
         self.checkout.join(".shop")
+    }
+
+    /// The same checkout, at another site.
+    pub fn at(&self, site: Site) -> Place {
+        Place { site, ..self.clone() }
+    }
+
+    /// The state that belongs to the site's cluster.
+    pub fn site_state(&self) -> PathBuf {
+        match self.site {
+            Site::East => self.state(),
+            Site::West | Site::Witness => self.state().join(self.site.name()),
+        }
     }
 
     pub fn logs(&self) -> PathBuf {
@@ -116,7 +133,7 @@ impl Place {
     }
 
     pub fn pki(&self) -> PathBuf {
-        self.state().join("pki")
+        self.site_state().join("pki")
     }
 
     pub fn tools(&self) -> PathBuf {
@@ -130,7 +147,7 @@ impl Place {
 
     /// A file system for each volume.
     pub fn volumes(&self) -> PathBuf {
-        self.nodes().join("volumes")
+        self.nodes().join(self.site.qualify("volumes"))
     }
 
     /// Where this checkout's nodes lie when its path is too long.

@@ -5,7 +5,8 @@ use std::process::ExitCode;
 use clap::{CommandFactory, Parser, Subcommand};
 
 use shop_dev::place::Place;
-use shop_dev::verbs::{self, dashboards, down, images as images_verb, node, release, seed, status, up};
+use shop_dev::shop::regions::at_active;
+use shop_dev::verbs::{self, dashboards, down, images as images_verb, node, release, seed, site, status, up};
 use shop_dev::{choice, failure, process, screen, supervisor};
 use shop_test_runner::commands::{bench, browser, fault, fleet, fuzz, load, overhead};
 use shop_test_runner::{lanes, soak, suite};
@@ -61,6 +62,8 @@ enum Verb {
     Browser(browser::Browser),
     /// Inject a fault into one node: cut, heal, freeze, thaw, kill, start
     Node(node::NodeArgs),
+    /// Inject a fault into one site of ./shop up --regions 2: cut, heal, kill, start
+    Site(site::SiteArgs),
     /// Apply one of the drills' fault primitives to a pod; the scripts in tests/e2e/faults call this
     #[command(hide = true, subcommand)]
     Fault(fault::Primitive),
@@ -103,15 +106,16 @@ fn run(cli: &Cli) -> anyhow::Result<()> {
         Verb::Release(flags) => release::run(&place, flags),
         Verb::Test(flags) => suite::run(&place, flags, std::env::var("CI").is_ok_and(|ci| ci == "true")),
         Verb::Soak(flags) => soak::run(&place, flags),
-        Verb::Seed(flags) => seed::run(&place, flags),
-        Verb::Load(passed) => load::run(&place, "load", passed),
-        Verb::Audit(passed) => load::run(&place, "audit", passed),
+        Verb::Seed(flags) => seed::run(&at_active(&place), flags),
+        Verb::Load(passed) => load::run(&at_active(&place), "load", passed),
+        Verb::Audit(passed) => load::run(&at_active(&place), "audit", passed),
         Verb::Bench(flags) => bench::run(&place, flags),
         Verb::Overhead(flags) => overhead::run(&place, flags),
         Verb::Fleet(flags) => fleet::run(&place, flags),
         Verb::Browser(flags) => browser::run(&place, flags),
         Verb::Fuzz(flags) => fuzz::run(&place, flags),
         Verb::Node(args) => node::run(&place, &args.fault),
+        Verb::Site(args) => site::run(&place, args),
         Verb::Fault(primitive) => fault::run(primitive),
         Verb::Completion { shell } => {
             clap_complete::generate(*shell, &mut Cli::command(), "shop", &mut std::io::stdout());

@@ -38,7 +38,7 @@ pub const METRICS: Addon = Addon {
 
 impl Addon {
     fn marker(&self, place: &Place) -> PathBuf {
-        place.state().join(format!("{}.digest", self.deployment))
+        place.site_state().join(format!("{}.digest", self.deployment))
     }
 }
 
@@ -143,6 +143,7 @@ mod tests {
             checkout: folder.path().into(),
             cache: folder.path().join("cache"),
             build: Build::Release,
+            site: crate::cluster::site::Site::East,
         };
         std::fs::create_dir_all(place.pki()).unwrap();
         for name in ["ca.crt", "metrics-server.crt", "metrics-server.key"] {

@@ -2,18 +2,23 @@
 
 use serde::{Deserialize, Serialize};
 
-pub const BRIDGE: &str = "shopbr0";
+use super::site::Site;
+
 pub const HOST: &str = "198.18.0.1";
 pub const RANGE: &str = "198.18.0.0/15";
 pub const API_PORT: u16 = 6443;
 pub const REGISTRY: &str = "198.18.0.1:5000";
 pub const REGISTRY_PORT: u16 = 5000;
-pub const ETCD_CLIENT: &str = "http://127.0.0.1:12379";
 pub const ETCD_PORT: u16 = 12379;
-pub const ETCD_PEER: &str = "http://127.0.0.1:12380";
+pub const ETCD_PEER_PORT: u16 = 12380;
 pub const CONTROLLER_MANAGER_PORT: u16 = 10257;
 pub const SCHEDULER_PORT: u16 = 10259;
 pub const VOLUME_PORT: u16 = 10261;
+/// The API of the proxy between the sites.
+pub const WIRE_PORT: u16 = 18474;
+/// The node ports of the demo shop's gateway and of its link to the other region.
+pub const GATEWAY_PORT: u16 = 30080;
+pub const LINK_PORT: u16 = 30443;
 /// Most nodes that the address plan has room for.
 pub const MOST_NODES: u8 = 9;
 
@@ -62,10 +67,6 @@ impl Family {
     pub fn everywhere(self) -> &'static str {
         self.pick("0.0.0.0/0", "::/0")
     }
-
-    pub fn api_server(self) -> String {
-        format!("https://{}", host_port(self.host(), API_PORT))
-    }
 }
 
 /// As in a URL: an IPv6 address stands in brackets.
@@ -77,13 +78,17 @@ pub fn host_port(host: &str, port: u16) -> String {
     }
 }
 
-/// One node; numbered from 1.
+/// One node; numbered from 1 within its site.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Node(pub u8);
+pub struct Node {
+    pub site: Site,
+    pub number: u8,
+}
 
 impl Node {
+    /// The nodes of the ordinary embedded cluster.
     pub fn all(count: u8) -> impl Iterator<Item = Node> {
-        (1..=count).map(Node)
+        Site::East.nodes(count)
     }
 
     pub fn named(name: &str, count: u8) -> Option<Node> {
@@ -91,28 +96,33 @@ impl Node {
     }
 
     pub fn name(self) -> String {
-        format!("node{}", self.0)
+        let prefix = if self.site == Site::East {
+            "node"
+        } else {
+            self.site.name()
+        };
+        format!("{prefix}{}", self.number)
     }
 
     /// The nodes take turns in three zones.
     pub fn zone(self) -> &'static str {
-        ["zone-c", "zone-a", "zone-b"][usize::from(self.0 % 3)]
+        ["zone-c", "zone-a", "zone-b"][usize::from(self.number % 3)]
     }
 
     /// Its IPv4 address, which it has in every cluster.
     pub fn address(self) -> String {
-        format!("198.18.0.1{}", self.0)
+        format!("198.18.{}.1{}", self.site.index(), self.number)
     }
 
     /// The one that Kubernetes knows.
     pub fn address_in(self, family: Family) -> String {
-        family.pick(self.address(), format!("fd53:686f:7000::1{}", self.0))
+        family.pick(self.address(), format!("fd53:686f:7000::1{}", self.number))
     }
 
     pub fn pods(self, family: Family) -> String {
-        let number = self.0;
+        let (number, tens) = (self.number, 11 + 3 * self.site.index());
         family.pick(
-            format!("198.18.11{number}.0/24"),
+            format!("198.18.{tens}{number}.0/24"),
             format!("fd53:686f:7000:11{number}::/64"),
         )
     }
@@ -130,13 +140,6 @@ mod tests {
     #[test]
     fn a_port_is_the_same_by_itself_and_in_an_address() {
         assert!(REGISTRY.ends_with(&format!(":{REGISTRY_PORT}")));
-        assert!(ETCD_CLIENT.ends_with(&format!(":{ETCD_PORT}")));
-    }
-
-    #[test]
-    fn an_ipv6_address_stands_in_brackets_before_a_port() {
-        assert_eq!(Family::Ipv4.api_server(), "https://198.18.0.1:6443");
-        assert_eq!(Family::Ipv6.api_server(), "https://[fd53:686f:7000::1]:6443");
     }
 
     #[test]
@@ -150,7 +153,10 @@ mod tests {
         );
         assert!(Node::named("node4", 3).is_none());
         assert!(
-            Node(MOST_NODES).handle().len() <= 15,
+            Site::ALL
+                .iter()
+                .flat_map(|site| site.nodes(MOST_NODES))
+                .all(|node| node.handle().len() <= 15),
             "interface names have at most 15 letters"
         );
     }

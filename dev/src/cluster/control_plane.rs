@@ -6,17 +6,21 @@ use std::path::PathBuf;
 use anyhow::Result;
 use serde_json::json;
 
-use super::address::{API_PORT, ETCD_CLIENT, ETCD_PEER, Family, REGISTRY, VOLUME_PORT};
+use super::address::{
+    API_PORT, CONTROLLER_MANAGER_PORT, ETCD_PEER_PORT, ETCD_PORT, Family, REGISTRY, SCHEDULER_PORT, VOLUME_PORT,
+};
 use crate::place::Place;
 use crate::process::Daemon;
 use crate::tools::{self, list};
 use crate::user;
 
-pub const GROUP: &str = "shop-control";
+pub fn etcd_url(place: &Place) -> String {
+    format!("http://127.0.0.1:{}", place.site.port(ETCD_PORT))
+}
 
 fn daemon(place: &Place, tool: &list::Tool, join: &[PathBuf], args: Vec<String>) -> Result<Daemon> {
     Ok(Daemon {
-        name: tool.name.to_string(),
+        name: place.site.qualify(tool.name),
         program: tools::path(place, tool)?,
         args,
         envs: [
@@ -37,14 +41,15 @@ fn flags(pairs: &[(&str, &str)]) -> Vec<String> {
 }
 
 pub fn etcd(place: &Place, join: &[PathBuf]) -> Result<Daemon> {
-    let data = place.state().join("etcd");
+    let (data, client) = (place.site_state().join("etcd"), etcd_url(place));
+    let peer = format!("http://127.0.0.1:{}", place.site.port(ETCD_PEER_PORT));
     let args = flags(&[
         ("data-dir", &data.to_string_lossy()),
-        ("listen-client-urls", ETCD_CLIENT),
-        ("advertise-client-urls", ETCD_CLIENT),
-        ("listen-peer-urls", ETCD_PEER),
-        ("initial-advertise-peer-urls", ETCD_PEER),
-        ("initial-cluster", &format!("default={ETCD_PEER}")),
+        ("listen-client-urls", &client),
+        ("advertise-client-urls", &client),
+        ("listen-peer-urls", &peer),
+        ("initial-advertise-peer-urls", &peer),
+        ("initial-cluster", &format!("default={peer}")),
         // Safe against killed processes, not against a power cut, which a test cluster need not survive.
         ("unsafe-no-fsync", "true"),
         ("log-level", "warn"),
@@ -62,10 +67,10 @@ pub fn api_server(place: &Place, join: &[PathBuf], family: Family) -> Result<Dae
     let pki = place.pki();
     let file = |name: &str| pki.join(name).to_string_lossy().into_owned();
     let args = flags(&[
-        ("etcd-servers", ETCD_CLIENT),
+        ("etcd-servers", &etcd_url(place)),
         ("service-cluster-ip-range", family.services()),
-        ("bind-address", family.host()),
-        ("advertise-address", family.host()),
+        ("bind-address", &place.site.host(family)),
+        ("advertise-address", &place.site.host(family)),
         ("secure-port", &API_PORT.to_string()),
         ("tls-cert-file", &file("apiserver.crt")),
         ("tls-private-key-file", &file("apiserver.key")),
@@ -82,7 +87,10 @@ pub fn api_server(place: &Place, join: &[PathBuf], family: Family) -> Result<Dae
         ("kubelet-client-key", &file("kubelet-client.key")),
         ("kubelet-preferred-address-types", "InternalIP"),
         ("audit-policy-file", &audit_policy(place).to_string_lossy()),
-        ("audit-log-path", &place.log("audit").to_string_lossy()),
+        (
+            "audit-log-path",
+            &place.log(&place.site.qualify("audit")).to_string_lossy(),
+        ),
         ("audit-log-maxsize", "20"),
         ("audit-log-maxbackup", "1"),
         // The host has no route to ClusterIPs, only to pods.
@@ -106,6 +114,7 @@ pub fn controller_manager(place: &Place, join: &[PathBuf]) -> Result<Daemon> {
         ("kubeconfig", &own),
         ("authentication-kubeconfig", &own),
         ("authorization-kubeconfig", &own),
+        ("secure-port", &place.site.port(CONTROLLER_MANAGER_PORT).to_string()),
         ("service-account-private-key-file", &file("service-account.key")),
         ("root-ca-file", &file("ca.crt")),
         ("cluster-signing-cert-file", &file("ca.crt")),
@@ -125,6 +134,7 @@ pub fn scheduler(place: &Place, join: &[PathBuf]) -> Result<Daemon> {
         ("kubeconfig", &own),
         ("authentication-kubeconfig", &own),
         ("authorization-kubeconfig", &own),
+        ("secure-port", &place.site.port(SCHEDULER_PORT).to_string()),
         ("leader-elect", "false"),
     ]);
     daemon(place, &list::SCHEDULER, join, args)
@@ -135,7 +145,7 @@ pub fn volume(place: &Place, join: &[PathBuf]) -> Result<Daemon> {
     let args = flags(&[
         ("kubeconfig", &place.pki().join("volume.conf").to_string_lossy()),
         ("folder", &place.volumes().to_string_lossy()),
-        ("port", &VOLUME_PORT.to_string()),
+        ("port", &place.site.port(VOLUME_PORT).to_string()),
     ]);
     daemon(place, &list::VOLUME, join, args)
 }

@@ -8,12 +8,15 @@ pub mod addons;
 pub mod address;
 pub mod cgroup;
 pub mod control_plane;
+pub mod kubeconfig;
 pub mod network;
 pub mod node;
 pub mod node_config;
 pub mod pki;
 pub mod registry;
+pub mod site;
 pub mod teardown;
+pub mod wire;
 
 use std::path::Path;
 use std::process::Command;
@@ -31,12 +34,11 @@ use crate::tools::{self, list, list::Tool};
 use crate::wait::{self, Look};
 use addon_images::AddonImages;
 use addons::Addon;
-use address::{
-    API_PORT, CONTROLLER_MANAGER_PORT, ETCD_CLIENT, ETCD_PORT, Family, Node, REGISTRY_PORT, SCHEDULER_PORT, VOLUME_PORT,
-};
+use address::{API_PORT, CONTROLLER_MANAGER_PORT, ETCD_PORT, Family, Node, REGISTRY_PORT, SCHEDULER_PORT, VOLUME_PORT};
 use cgroup::Cgroups;
 use node::Nodes;
 use node_config::Machine;
+use site::Site;
 
 pub fn records() -> Records {
     Records {
@@ -68,14 +70,14 @@ impl<'a> Cluster<'a> {
             kubectl: tools::path(place, &list::KUBECTL)?,
             helm: tools::path(place, &list::HELM)?,
             kubeconfig: Some(place.kubeconfig()),
-            context: None,
+            context: (place.site != Site::East).then(|| place.site.name().to_owned()),
         })
     }
 
     /// The registry, which the images step needs before there is a cluster.
     pub fn start_registry(&self) -> Result<()> {
-        network::ensure_bridge(self.family)?;
-        let join = self.cgroups.ensure(control_plane::GROUP)?;
+        network::ensure_bridge(Site::East, self.family)?;
+        let join = self.cgroups.ensure(&Site::East.control_group())?;
         self.start(&control_plane::registry(self.place, &join)?)?;
         self.wait_for(&list::REGISTRY, REGISTRY_PORT, &registry::answers)
     }
@@ -84,45 +86,66 @@ impl<'a> Cluster<'a> {
         self.records.ensure(daemon, &self.place.log(&daemon.name)).map(drop)
     }
 
-    /// Everything up to Ready nodes.
+    /// Everything up to Ready nodes, or only etcd and the API server for the witness.
     pub fn start_nodes_and_control_plane(&self, progress: &dyn Fn(&str)) -> Result<()> {
+        let site = self.place.site;
+        network::ensure_bridge(site, self.family)?;
         progress("certificates");
-        pki::ensure(&self.place.pki(), &self.place.log("pki"), self.family)?;
-        pki::write_admin_kubeconfig(&self.place.kubeconfig(), &self.place.pki(), self.family)?;
-        let join = self.cgroups.ensure(control_plane::GROUP)?;
+        pki::ensure(&self.place.pki(), &self.place.log("pki"), site, self.family)?;
+        kubeconfig::write_for_admin(self.place, choice::sites(self.place), self.family)?;
+        let join = self.cgroups.ensure(&site.control_group())?;
         progress("etcd");
         self.start(&control_plane::etcd(self.place, &join)?)?;
-        self.wait_for(&list::ETCD, ETCD_PORT, &|| {
-            command::succeeds(Command::new("curl").args(["-fsS", "-m", "2", &format!("{ETCD_CLIENT}/health")]))
+        let health = format!("{}/health", control_plane::etcd_url(self.place));
+        self.wait_for(&list::ETCD, site.port(ETCD_PORT), &|| {
+            command::succeeds(Command::new("curl").args(["-fsS", "-m", "2", &health]))
         })?;
         progress("API server");
         std::fs::write(control_plane::audit_policy(self.place), control_plane::AUDIT_POLICY)?;
         // Made by the API server it would be root's alone.
-        command::open_log(&self.place.log("audit"))?;
+        command::open_log(&self.place.log(&site.qualify("audit")))?;
         self.start(&control_plane::api_server(self.place, &join, self.family)?)?;
+        // A starved API server lets the databases' leader locks expire.
+        self.cgroups.count_twice(&site.control_group())?;
+        let kube = Self::kube(self.place)?;
+        if site == Site::Witness {
+            return self.wait_for(&list::API_SERVER, API_PORT, &|| kube.ready());
+        }
         self.start(&control_plane::volume(self.place, &join)?)?;
         let nodes = self.nodes()?;
-        for node in Node::all(self.count) {
+        for node in site.nodes(self.count) {
             nodes.start_runtime(node)?;
         }
-        let kube = Self::kube(self.place)?;
         self.wait_for(&list::API_SERVER, API_PORT, &|| kube.ready())?;
         self.start(&control_plane::controller_manager(self.place, &join)?)?;
         self.start(&control_plane::scheduler(self.place, &join)?)?;
-        // A starved API server lets the databases' leader locks expire.
-        self.cgroups.count_twice(control_plane::GROUP)?;
         // Pods that were there before find their volumes mounted.
-        self.wait_for(&list::VOLUME, VOLUME_PORT, &|| true)?;
+        self.wait_for(&list::VOLUME, site.port(VOLUME_PORT), &|| true)?;
         // A node that was Ready when the cluster stopped still says so; only a report after the start counts.
         let since = now();
         let mut restarted = false;
-        for node in Node::all(self.count) {
+        for node in site.nodes(self.count) {
             restarted |= nodes.start_kubelet(node)?;
         }
-        self.wait_for(&list::CONTROLLER_MANAGER, CONTROLLER_MANAGER_PORT, &|| true)?;
-        self.wait_for(&list::SCHEDULER, SCHEDULER_PORT, &|| true)?;
-        let all: Vec<Node> = Node::all(self.count).collect();
+        self.wait_for(&list::CONTROLLER_MANAGER, site.port(CONTROLLER_MANAGER_PORT), &|| true)?;
+        self.wait_for(&list::SCHEDULER, site.port(SCHEDULER_PORT), &|| true)?;
+        let all: Vec<Node> = site.nodes(self.count).collect();
         self.wait_until_ready(&all, &kube, &nodes, restarted.then_some(since.as_str()), progress)
+    }
+
+    /// The registry keeps running, because it serves all sites.
+    pub fn kill_control_plane(&self) -> Result<()> {
+        let daemons = [
+            &list::API_SERVER,
+            &list::ETCD,
+            &list::CONTROLLER_MANAGER,
+            &list::SCHEDULER,
+            &list::VOLUME,
+        ];
+        for tool in daemons {
+            self.records.stop(&self.place.site.qualify(tool.name), Duration::ZERO)?;
+        }
+        Ok(())
     }
 
     /// One node that was dead, up to Ready.
@@ -166,7 +189,7 @@ impl<'a> Cluster<'a> {
 
     /// Waits until a daemon of the host serves its port, it and nobody else; when it ends, that is said at once.
     fn wait_for(&self, tool: &Tool, port: u16, answers: &dyn Fn() -> bool) -> Result<()> {
-        let name = tool.name;
+        let name = &self.place.site.qualify(tool.name);
         let log = self.place.log(name);
         wait::until(name, Duration::from_secs(60), Duration::from_millis(200), || {
             let record = self.alive(name).map_err(|failure| add_port_owner(failure, port))?;
@@ -241,7 +264,7 @@ impl<'a> Cluster<'a> {
                 let log = failure.log.clone();
                 failure
                     .way_out("./shop node start NODE, or ./shop down and ./shop up")
-                    .log(log.unwrap_or_else(|| self.place.log("kubelet-node1")))
+                    .log(log.unwrap_or_else(|| self.place.log(&node::kubelet_name(self.place.site.first_node()))))
                     .into()
             }
             Err(other) => other,

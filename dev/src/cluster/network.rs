@@ -1,4 +1,4 @@
-//! One bridge, one network namespace and one cable per node, routes between the pod ranges.
+//! One bridge per site, one network namespace and one cable per node, routes between the pod ranges.
 //! Every step looks first and adds only what is missing. Cutting a node is its cable's host end set down.
 
 use std::process::Command;
@@ -6,7 +6,9 @@ use std::process::Command;
 use anyhow::{Context, Result};
 use serde_json::Value;
 
-use super::address::{BRIDGE, Family, HOST, Node, RANGE};
+use super::address::{Family, Node, RANGE};
+use super::site::Site;
+use super::wire;
 use crate::command;
 
 const TABLE: &str = "shop_operator";
@@ -21,15 +23,16 @@ fn link_exists(name: &str) -> bool {
 
 /// The bridge with the host's address, forwarding, and a way out for image pulls of the nodes. IPv6 is not forwarded: a
 /// machine that begins to do so loses the default route that its router announced.
-pub fn ensure_bridge(family: Family) -> Result<()> {
-    if !link_exists(BRIDGE) {
-        ip(&["link", "add", BRIDGE, "type", "bridge"])?;
+pub fn ensure_bridge(site: Site, family: Family) -> Result<()> {
+    let bridge = &site.bridge();
+    if !link_exists(bridge) {
+        ip(&["link", "add", bridge, "type", "bridge"])?;
     }
-    ip(&["addr", "replace", &format!("{HOST}/24"), "dev", BRIDGE])?;
-    ip(&["link", "set", BRIDGE, "up"])?;
+    ip(&["addr", "replace", &format!("{}/24", site.router()), "dev", bridge])?;
+    ip(&["link", "set", bridge, "up"])?;
     if family == Family::Ipv6 {
         let address = format!("{}/64", family.host());
-        ip(&["addr", "replace", &address, "dev", BRIDGE, "nodad"])?;
+        ip(&["addr", "replace", &address, "dev", bridge, "nodad"])?;
     }
     set("net/ipv4/ip_forward", "1")?;
     // One machine holds the watches of several kubelets.
@@ -41,7 +44,7 @@ pub fn ensure_bridge(family: Family) -> Result<()> {
          add rule ip {TABLE} way_out ip saddr {RANGE} ip daddr != {RANGE} masquerade\n"
     );
     command::output_with_input(Command::new("nft").args(["-f", "-"]), rules.as_bytes())?;
-    allow(true);
+    allow(bridge, true);
     Ok(())
 }
 
@@ -55,13 +58,13 @@ fn chain(name: &str) -> String {
 
 /// A container engine or a firewall beside us may drop what passes; only then is its chain touched, as asking iptables
 /// makes a table where there was none.
-fn allow(wanted: bool) {
+fn allow(bridge: &str, wanted: bool) {
     for (name, side) in PASSAGES {
         let rules = chain(name);
-        if !rules.contains("policy drop") && !rules.contains(BRIDGE) {
+        if !rules.contains("policy drop") && !rules.contains(bridge) {
             continue;
         }
-        let rule = [name, side, BRIDGE, "-j", "ACCEPT"];
+        let rule = [name, side, bridge, "-j", "ACCEPT"];
         let iptables = |verb: &str| command::succeeds(Command::new("iptables").args(["-w", verb]).args(rule));
         match (wanted, iptables("-C")) {
             (true, false) => {
@@ -86,19 +89,19 @@ pub fn ensure_node(node: Node, count: u8, family: Family) -> Result<()> {
             "link", "add", &handle, "type", "veth", "peer", "name", "eth0", "netns", &handle,
         ])?;
     }
-    ip(&["link", "set", &handle, "master", BRIDGE, "up"])?;
+    ip(&["link", "set", &handle, "master", &node.site.bridge(), "up"])?;
     let inside = |args: &[&str]| ip(&[&["-n", handle.as_str()], args].concat());
     inside(&["addr", "replace", &format!("{}/24", node.address()), "dev", "eth0"])?;
     inside(&["link", "set", "lo", "up"])?;
     inside(&["link", "set", "eth0", "up"])?;
-    inside(&["route", "replace", "default", "via", HOST])?;
+    inside(&["route", "replace", "default", "via", &node.site.router()])?;
     let address = node.address_in(family);
     if family == Family::Ipv6 {
         inside(&["addr", "replace", &format!("{address}/64"), "dev", "eth0", "nodad"])?;
         // So that what goes to a Service gets as far as kube-proxy's rules. There is no way out of the cluster.
         inside(&["route", "replace", family.services(), "via", family.host()])?;
     }
-    for other in Node::all(count).filter(|other| *other != node) {
+    for other in node.site.nodes(count).filter(|other| *other != node) {
         let (pods, via) = (other.pods(family), other.address_in(family));
         inside(&["route", "replace", &pods, "via", &via])?;
     }
@@ -160,11 +163,15 @@ pub fn remove() -> Result<()> {
         let _ = command::succeeds(Command::new("ip").args(["link", "delete", &handle]));
         ip(&["netns", "delete", &handle]).with_context(|| format!("cannot delete the network namespace {handle}"))?;
     }
-    allow(false);
-    if link_exists(BRIDGE) {
-        ip(&["link", "delete", BRIDGE])?;
+    for bridge in &Site::ALL.map(Site::bridge) {
+        allow(bridge, false);
+        if link_exists(bridge) {
+            ip(&["link", "delete", bridge])?;
+        }
     }
-    let _ = command::succeeds(Command::new("nft").args(["delete", "table", "ip", TABLE]));
+    for table in [TABLE, wire::TABLE] {
+        let _ = command::succeeds(Command::new("nft").args(["delete", "table", "ip", table]));
+    }
     Ok(())
 }
 
@@ -172,19 +179,20 @@ pub fn namespaces() -> Result<Vec<String>> {
     let listed = ip(&["netns", "list"])?;
     let names = listed.lines().filter_map(|line| line.split_whitespace().next());
     Ok(names
-        .filter(|name| name.starts_with("shop-node"))
+        .filter(|name| name.starts_with("shop-node") || name.starts_with("shop-west"))
         .map(ToString::to_string)
         .collect())
 }
 
-/// What is still there of the bridge, in words.
-pub fn left_of_bridge() -> Vec<String> {
-    let rules = PASSAGES.iter().any(|(name, _)| chain(name).contains(BRIDGE));
-    let found = [(link_exists(BRIDGE), "bridge"), (rules, "firewall rule for")];
+/// What is still there of a site's bridge, in words.
+pub fn left_of_bridge(site: Site) -> Vec<String> {
+    let bridge = &site.bridge();
+    let rules = PASSAGES.iter().any(|(name, _)| chain(name).contains(bridge));
+    let found = [(link_exists(bridge), "bridge"), (rules, "firewall rule for")];
     found
         .into_iter()
         .filter(|(there, _)| *there)
-        .map(|(_, what)| format!("{what} {BRIDGE}"))
+        .map(|(_, what)| format!("{what} {bridge}"))
         .collect()
 }
 

@@ -179,7 +179,7 @@ conf_dir = {cni}
             // Each renewal of a Patroni lock causes a sync, which costs less in this mode than with nftables.
             "mode": "iptables",
             "clientConnection": {"kubeconfig": self.pki.join("proxy.conf")},
-            "clusterCIDR": self.family.pods(),
+            "clusterCIDR": self.node.site.pods(self.family),
             "hostnameOverride": self.node.name(),
             "healthzBindAddress": "127.0.0.1:10256",
             "metricsBindAddress": "127.0.0.1:10249",
@@ -215,7 +215,7 @@ mod tests {
 
     fn setup(family: Family) -> Setup {
         Setup {
-            node: Node(1),
+            node: crate::cluster::site::Site::East.first_node(),
             count: 3,
             family,
             root: "/a \"b\"/nodes/node1".into(),

@@ -5,13 +5,15 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use anyhow::{Context, Result};
-use serde_json::{Value, json};
 
-use super::address::{Family, MOST_NODES, Node};
+use super::address::{Family, MOST_NODES};
+use super::kubeconfig;
+use super::site::Site;
 use crate::command;
-use crate::user;
 
 const DAYS: &str = "3650";
+/// The user as which both regions reach the witness.
+pub const REGIONS: &str = "regions";
 
 /// Who gets a certificate: file name, subject, subject alternative names.
 struct Holder {
@@ -30,8 +32,8 @@ impl Holder {
     }
 }
 
-fn holders(family: Family) -> Vec<Holder> {
-    let (host, api_service) = (family.host(), family.api_service());
+fn holders(site: Site, family: Family) -> Vec<Holder> {
+    let (host, api_service) = (site.host(family), family.api_service());
     let services = "DNS:kubernetes,DNS:kubernetes.default,DNS:kubernetes.default.svc";
     let mut holders = vec![
         Holder {
@@ -54,7 +56,8 @@ fn holders(family: Family) -> Vec<Holder> {
         Holder::client("proxy", "/CN=system:kube-proxy"),
         Holder::client("front-proxy", "/CN=front-proxy-client"),
     ];
-    holders.extend(Node::all(MOST_NODES).map(|node| Holder {
+    holders.extend((site == Site::Witness).then(|| Holder::client(REGIONS, &format!("/CN={REGIONS}"))));
+    holders.extend(site.nodes(MOST_NODES).map(|node| Holder {
         name: node.name(),
         subject: format!("/O=system:nodes/CN=system:node:{}", node.name()),
         alternative: Some(format!("DNS:{},IP:{}", node.name(), node.address_in(family))),
@@ -63,28 +66,8 @@ fn holders(family: Family) -> Vec<Holder> {
 }
 
 /// Makes what is missing; a file appears under its name only when it is complete.
-pub fn ensure(folder: &Path, log: &Path, family: Family) -> Result<()> {
-    std::fs::create_dir_all(folder)?;
-    let pki = Pki {
-        folder: folder.to_path_buf(),
-        log,
-    };
-    if !pki.file("ca.crt").is_file() {
-        pki.key("ca.key")?;
-        let request = [
-            "req",
-            "-x509",
-            "-new",
-            "-key",
-            "ca.key",
-            "-days",
-            DAYS,
-            "-subj",
-            "/CN=shop-operator-dev",
-        ];
-        pki.openssl(&[&request[..], &["-out", "ca.crt.new"]].concat())?;
-        pki.finish("ca.crt")?;
-    }
+pub fn ensure(folder: &Path, log: &Path, site: Site, family: Family) -> Result<()> {
+    let pki = Pki::with_authority(folder, log)?;
     if !pki.file("service-account.pub").is_file() {
         pki.key("service-account.key")?;
         pki.openssl(&[
@@ -97,12 +80,24 @@ pub fn ensure(folder: &Path, log: &Path, family: Family) -> Result<()> {
         ])?;
         pki.finish("service-account.pub")?;
     }
-    for holder in holders(family) {
+    for holder in holders(site, family) {
         pki.certificate(&holder)?;
         let file = pki.file(&format!("{}.conf", holder.name));
-        write_kubeconfig(&file, folder, &holder.name, family)?;
+        kubeconfig::write_for_daemon(&file, folder, &holder.name, &site.api_server(family))?;
     }
     Ok(())
+}
+
+/// The certificates of the regions' links, from an authority that signs nothing else.
+pub fn ensure_links(folder: &Path, log: &Path) -> Result<()> {
+    let pki = Pki::with_authority(folder, log)?;
+    Site::REGIONS.into_iter().try_for_each(|site| {
+        pki.certificate(&Holder {
+            name: site.name().into(),
+            subject: format!("/CN={}", site.name()),
+            alternative: Some(format!("IP:{}", site.public_address())),
+        })
+    })
 }
 
 struct Pki<'a> {
@@ -110,7 +105,20 @@ struct Pki<'a> {
     log: &'a Path,
 }
 
-impl Pki<'_> {
+impl<'a> Pki<'a> {
+    fn with_authority(folder: &Path, log: &'a Path) -> Result<Self> {
+        std::fs::create_dir_all(folder)?;
+        let folder = folder.to_path_buf();
+        let pki = Pki { folder, log };
+        if !pki.file("ca.crt").is_file() {
+            pki.key("ca.key")?;
+            let request = ["req", "-x509", "-new", "-key", "ca.key", "-days", DAYS];
+            pki.openssl(&[&request[..], &["-subj", "/CN=shop-operator-dev", "-out", "ca.crt.new"]].concat())?;
+            pki.finish("ca.crt")?;
+        }
+        Ok(pki)
+    }
+
     fn file(&self, name: &str) -> PathBuf {
         self.folder.join(name)
     }
@@ -176,58 +184,7 @@ impl Pki<'_> {
     }
 }
 
-/// A kubeconfig for a daemon that holds a certificate.
-fn write_kubeconfig(file: &Path, folder: &Path, holder: &str, family: Family) -> Result<()> {
-    let cluster = json!({"server": family.api_server(), "certificate-authority": folder.join("ca.crt")});
-    let user = json!({
-        "client-certificate": folder.join(format!("{holder}.crt")),
-        "client-key": folder.join(format!("{holder}.key")),
-    });
-    let config = kubeconfig(holder, &cluster, &user);
-    std::fs::write(file, serde_json::to_vec_pretty(&config)?)
-        .with_context(|| format!("cannot write {}", file.display()))
-}
-
-/// The admin's, for the user: keys lie in it, as the files are root's alone.
-pub fn write_admin_kubeconfig(file: &Path, folder: &Path, family: Family) -> Result<()> {
-    let data = |name: &str| base64(&folder.join(name));
-    let cluster = json!({"server": family.api_server(), "certificate-authority-data": data("ca.crt")?});
-    let user = json!({"client-certificate-data": data("admin.crt")?, "client-key-data": data("admin.key")?});
-    let config = kubeconfig("admin", &cluster, &user);
-    user::write_private(file, &serde_json::to_vec_pretty(&config)?)
-}
-
-/// JSON is YAML.
-fn kubeconfig(holder: &str, cluster: &Value, user: &Value) -> Value {
-    json!({
-        "apiVersion": "v1",
-        "kind": "Config",
-        "clusters": [{"name": "shop-dev", "cluster": cluster}],
-        "users": [{"name": holder, "user": user}],
-        "contexts": [{"name": "shop-dev", "context": {"cluster": "shop-dev", "user": holder}}],
-        "current-context": "shop-dev",
-    })
-}
-
 /// The content of a file in base64.
 pub fn base64(file: &Path) -> Result<String> {
     command::output(Command::new("base64").arg("-w0").arg(file))
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn the_users_kubeconfig_needs_no_other_file() {
-        let folder = tempfile::tempdir().unwrap();
-        for name in ["ca.crt", "admin.crt", "admin.key"] {
-            std::fs::write(folder.path().join(name), name).unwrap();
-        }
-        let file = folder.path().join("kubeconfig");
-        write_admin_kubeconfig(&file, folder.path(), Family::Ipv4).unwrap();
-        let config: Value = serde_json::from_slice(&std::fs::read(&file).unwrap()).unwrap();
-        assert_eq!(config["users"][0]["user"]["client-key-data"], "YWRtaW4ua2V5");
-        assert!(!config.to_string().contains(&*folder.path().to_string_lossy()));
-    }
 }

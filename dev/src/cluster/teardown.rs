@@ -9,6 +9,7 @@ use anyhow::{Context, Result};
 
 use super::cgroup;
 use super::network;
+use super::site::Site;
 use crate::command;
 use crate::place::{NODES_FALLBACK, RUNTIME};
 use crate::process::Records;
@@ -18,7 +19,9 @@ pub fn everything(records: &Records, state: &Path) -> Result<()> {
     let cgroups = cgroup::detect()?;
     thaw_volumes(state)?;
     // etcd may write its last words; everything else is stopped the hard way, as a power cut would.
-    records.stop("etcd", Duration::from_secs(5))?;
+    for site in Site::ALL {
+        records.stop(&site.qualify("etcd"), Duration::from_secs(5))?;
+    }
     for group in cgroups.ours() {
         cgroups.kill(&group)?;
     }
@@ -43,7 +46,11 @@ fn folders(state: &Path) -> [&Path; 3] {
 /// No signal ends a process that writes to a frozen file system.
 fn thaw_volumes(state: &Path) -> Result<()> {
     for mount in mounts_below(&folders(state))? {
-        if mount.parent().is_some_and(|folder| folder.ends_with("nodes/volumes")) {
+        let is_of = |site: Site| {
+            let volumes = Path::new("nodes").join(site.qualify("volumes"));
+            mount.parent().is_some_and(|folder| folder.ends_with(volumes))
+        };
+        if Site::REGIONS.into_iter().any(is_of) {
             command::succeeds(Command::new("fsfreeze").arg("--unfreeze").arg(mount));
         }
     }
@@ -65,7 +72,7 @@ pub fn leftovers(records: &Records, state: &Path) -> Result<Vec<String>> {
             .into_iter()
             .map(|name| format!("network namespace {name}")),
     );
-    found.extend(network::left_of_bridge());
+    found.extend(Site::ALL.into_iter().flat_map(network::left_of_bridge));
     found.extend(
         mounts_below(&folders(state))?
             .into_iter()

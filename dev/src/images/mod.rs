@@ -190,7 +190,9 @@ fn make(
         .iter()
         .partition(|item| matches!(item.recipe.content, Content::Program(_)));
     let cargo_log = request.log.with_file_name("programs.log");
-    let Place { checkout, cache, build } = request.place;
+    let Place {
+        checkout, cache, build, ..
+    } = request.place;
     std::thread::scope(|scope| {
         let compiling = (!compiled.is_empty())
             .then(|| scope.spawn(|| program::ensure(checkout, cache, *build, wanted, keys, &cargo_log)));

@@ -4,9 +4,9 @@
 use anyhow::{Context, Result};
 use serde_json::{Value, json};
 
-use super::backups;
+use super::{backups, regions};
 use crate::choice;
-use crate::cluster::address::{Node, host_port};
+use crate::cluster::address::{GATEWAY_PORT, host_port};
 use crate::kube::{self, Kube};
 use crate::place::Place;
 use crate::verbs::up::Size;
@@ -17,12 +17,11 @@ pub const NAMESPACE: &str = "default";
 pub const ENGINES: [&str; 2] = ["kafka", "opensearch"];
 /// Components without which a shop is Ready, but the demo is not complete.
 pub const OPTIONAL: [&str; 3] = ["kafka", "opensearch", "storage"];
-pub const NODE_PORT: u16 = 30080;
 
 /// Where customers find it on the embedded cluster.
 pub fn gateway(place: &Place) -> String {
-    let node = Node(1).address_in(choice::family(place));
-    format!("http://{}", host_port(&node, NODE_PORT))
+    let node = place.site.first_node().address_in(choice::family(place));
+    format!("http://{}", host_port(&node, GATEWAY_PORT))
 }
 
 /// Which variant of the demo shop to run.
@@ -36,6 +35,7 @@ pub struct Demo {
     pub has_backups: bool,
     /// Only where the nodes' addresses can be reached from here.
     pub has_node_port: bool,
+    pub has_two_regions: bool,
 }
 
 impl Demo {
@@ -75,6 +75,9 @@ fn manifests(place: &Place, demo: Demo) -> Result<[Value; 2]> {
         shop["spec"]["observability"]["mode"] = json!("none");
         shop["spec"]["postgres"]["orders"]["shards"] = json!(1);
         shop["spec"]["redis"] = json!({"shards": 1, "replicas": 0});
+    }
+    if demo.has_two_regions {
+        shop["spec"]["multiRegion"] = regions::section();
     }
     if demo.has_backups {
         backups::add_to(&mut shop["spec"]);
@@ -126,7 +129,7 @@ fn as_demo(mut shop: Value, node_port: bool) -> Value {
     }
     if node_port {
         shop["spec"]["gateway"]["serviceType"] = json!("NodePort");
-        shop["spec"]["gateway"]["nodePort"] = json!(NODE_PORT);
+        shop["spec"]["gateway"]["nodePort"] = json!(GATEWAY_PORT);
     } else if let Some(gateway) = shop.pointer_mut("/spec/gateway").and_then(Value::as_object_mut) {
         // The port may be taken on a cluster that is not ours.
         gateway.remove("serviceType");
@@ -158,6 +161,7 @@ pub fn is_one_process(kube: &Kube) -> Result<bool> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::cluster::site::Site;
 
     #[test]
     fn the_minimal_demo_starts_nothing_whose_image_is_not_built() {
@@ -165,6 +169,7 @@ mod tests {
             checkout: concat!(env!("CARGO_MANIFEST_DIR"), "/..").into(),
             cache: "/nowhere".into(),
             build: crate::place::Build::Quick,
+            site: Site::East,
         };
         for (is_minimal, has_engines) in [(true, true), (false, true), (false, false)] {
             let demo = Demo {
@@ -173,6 +178,7 @@ mod tests {
                 has_engines,
                 has_backups: !is_minimal,
                 has_node_port: true,
+                has_two_regions: false,
             };
             let [shop, _] = manifests(&place, demo).unwrap();
             for image in ["kafka", "opensearch", "storage", "observability"] {
@@ -184,6 +190,32 @@ mod tests {
                     "{image} in {demo:?}"
                 );
             }
+        }
+    }
+
+    #[test]
+    fn the_operators_of_both_regions_accept_the_demo() {
+        let place = Place {
+            checkout: concat!(env!("CARGO_MANIFEST_DIR"), "/..").into(),
+            cache: "/nowhere".into(),
+            build: crate::place::Build::Quick,
+            site: Site::East,
+        };
+        let demo = Demo {
+            size: Size::Tiny,
+            is_minimal: true,
+            has_engines: false,
+            has_backups: false,
+            has_node_port: true,
+            has_two_regions: true,
+        };
+        let [shop, _] = manifests(&place, demo).unwrap();
+        let shop = shop_plan::fixtures::deployment(&shop["spec"].to_string());
+        for site in Site::REGIONS {
+            let mut inputs = shop_plan::fixtures::inputs();
+            inputs.region = Some(site.name().into());
+            let valid = shop_plan::validate(&shop, &inputs, &Default::default()).unwrap();
+            assert!(valid.region.unwrap().is_synchronous());
         }
     }
 

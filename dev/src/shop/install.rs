@@ -10,6 +10,7 @@ use anyhow::{Context, Result};
 use serde_json::Value;
 
 use super::demo;
+use crate::choice;
 use crate::command;
 use crate::failure::{self, Failure};
 use crate::kube::{self, Kube};
@@ -29,19 +30,22 @@ const BACKUP_SECRETS: &str = "{demo-backup-key,backup-key,s3}";
 pub fn ensure(place: &Place, kube: &Kube, images: &BTreeMap<String, String>) -> Result<String> {
     let charts = place.checkout.join("charts");
     let digest = digest(&charts, images, &kube.identity()?)?;
-    let marker = place.state().join("operator.digest");
+    let marker = place.site_state().join("operator.digest");
     let same = std::fs::read_to_string(&marker).is_ok_and(|before| before == digest);
     if !(same && is_available(kube)?) {
         let log = place.log("operator");
         command::logged(&mut upgrade(kube, CRDS, &charts, &[]), &log)?;
         let values = format!("images={}", serde_json::to_string(images)?);
-        let mut drills = format!("drills.shops={{{}/{}}}", demo::NAMESPACE, demo::NAME);
+        let mut settings = format!("drills.shops={{{}/{}}}", demo::NAMESPACE, demo::NAME);
         // The nodes of somebody else's cluster are left alone.
-        if kube.context.is_none() {
-            drills += &format!(",drills.actions={ALL_ACTIONS},drills.backupSecrets={BACKUP_SECRETS}");
+        if kube.kubeconfig.is_some() {
+            settings += &format!(",drills.actions={ALL_ACTIONS},drills.backupSecrets={BACKUP_SECRETS}");
+            if choice::has_two_regions(place) {
+                settings += &format!(",region={}", place.site.name());
+            }
         }
         command::logged(
-            &mut upgrade(kube, RELEASE, &charts, &["--set-json", &values, "--set", &drills]),
+            &mut upgrade(kube, RELEASE, &charts, &["--set-json", &values, "--set", &settings]),
             &log,
         )?;
         wait_until_available(kube)?;

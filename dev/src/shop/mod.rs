@@ -8,5 +8,6 @@ pub mod http;
 pub mod install;
 pub mod pictures;
 pub mod progress;
+pub mod regions;
 pub mod stock;
 pub mod test_order;

@@ -17,6 +17,8 @@ impl Tool {
             "images/storage"
         } else if VICTORIA.contains(&self) {
             "images/observability"
+        } else if *self == TOXIPROXY {
+            "dev/wire"
         } else {
             "dev/tools"
         }
@@ -79,6 +81,9 @@ pub static COREDNS: Tool = plain("coredns", "./coredns");
 pub static METRICS_SERVER: Tool = plain("metrics-server", "sigs.k8s.io/metrics-server/cmd/metrics-server");
 pub static PAUSE: Tool = plain("pause", "./pause");
 pub static VOLUME: Tool = plain("volume", "./volume");
+
+/// Delays the connections between two regions.
+pub static TOXIPROXY: Tool = plain("toxiproxy", "github.com/Shopify/toxiproxy/v2/cmd/server");
 
 /// The program of an image. It shares nothing with the cluster, so it has a module of its own.
 static VERSITYGW: Tool = Tool {

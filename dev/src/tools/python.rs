@@ -74,6 +74,7 @@ mod tests {
             checkout: folder.path().to_path_buf(),
             cache: folder.path().join("cache"),
             build: Build::Release,
+            site: crate::cluster::site::Site::East,
         };
         std::fs::write(folder.path().join("requirements.txt"), "a==1\n").unwrap();
         let home = place.tools().join(format!("t-{}", digest(b"a==1\n")));

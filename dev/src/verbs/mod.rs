@@ -7,5 +7,6 @@ pub mod images;
 pub mod node;
 pub mod release;
 pub mod seed;
+pub mod site;
 pub mod status;
 pub mod up;

@@ -3,6 +3,7 @@
 
 use anyhow::{Context, Result};
 
+use crate::choice;
 use crate::cluster::address::Node;
 use crate::cluster::{Cluster, network, teardown};
 use crate::owner;
@@ -40,9 +41,11 @@ pub fn run(place: &Place, fault: &Fault) -> Result<()> {
 pub fn carry_out(place: &Place, fault: &Fault) -> Result<String> {
     let owner = owner::running(place)?;
     let cluster = Cluster::new(place, owner.nodes)?;
+    let all = Vec::from_iter(choice::sites(place).iter().flat_map(|site| site.nodes(owner.nodes)));
     let find = |name: &str| {
-        Node::named(name, owner.nodes)
-            .with_context(|| format!("node {name} not found: valid names are node1 to node{}", owner.nodes))
+        let names = Vec::from_iter(all.iter().map(|node| node.name())).join(", ");
+        let found = all.iter().copied().find(|node| node.name() == name);
+        found.with_context(|| format!("node {name} not found: valid names are {names}"))
     };
     let text = match fault {
         Fault::Cut { node } => {
@@ -66,7 +69,8 @@ pub fn carry_out(place: &Place, fault: &Fault) -> Result<String> {
             format!("{node} was killed")
         }
         Fault::Start { node } => {
-            cluster.start_node(find(node)?)?;
+            let found = find(node)?;
+            Cluster::new(&place.at(found.site), owner.nodes)?.start_node(found)?;
             format!("{node} is Ready")
         }
     };
@@ -79,5 +83,8 @@ pub fn kill(place: &Place, cluster: &Cluster<'_>, node: Node) -> Result<()> {
     network::unplug_pods(node)?;
     let memory = place.node_runtime(&node.name());
     teardown::unmount_below(&[&memory])?;
+    if !memory.exists() {
+        return Ok(());
+    }
     std::fs::remove_dir_all(&memory).with_context(|| format!("cannot remove {}", memory.display()))
 }

@@ -2,19 +2,37 @@
 
 use anyhow::Result;
 
-use crate::cluster::Cluster;
-use crate::cluster::address::Node;
-use crate::cluster::network;
+use crate::choice;
+use crate::cluster::site::Site;
+use crate::cluster::{Cluster, network, wire};
 use crate::kube;
 use crate::owner;
 use crate::place::Place;
 
 pub fn run(place: &Place) -> Result<()> {
     let owner = owner::running(place)?;
-    let cluster = Cluster::new(place, owner.nodes)?;
+    if !choice::has_two_regions(place) {
+        return show_cluster(place, owner.nodes);
+    }
+    for site in Site::ALL {
+        let place = place.at(site);
+        let is_running = Cluster::kube(&place)?.ready();
+        let state = if is_running { "running" } else { "not responding" };
+        let cut = if wire::is_cut(site) { ", cut" } else { "" };
+        screen_line!("Site {}: {state}{cut}", site.name());
+        if is_running && site != Site::Witness {
+            show_cluster(&place, owner.nodes)?;
+            screen_line!("");
+        }
+    }
+    Ok(())
+}
+
+fn show_cluster(place: &Place, nodes: u8) -> Result<()> {
+    let cluster = Cluster::new(place, nodes)?;
     let kube = Cluster::kube(place)?;
     let listed = kube.items(&["get", "nodes", "--request-timeout=5s"]);
-    for node in Node::all(owner.nodes) {
+    for node in place.site.nodes(nodes) {
         let name = node.name();
         let runs = if cluster.nodes()?.runs(node) {
             "running"

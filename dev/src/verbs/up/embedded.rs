@@ -21,7 +21,7 @@ use crate::verbs::images;
 /// The embedded cluster with its operator.
 pub struct Platform {
     kube: Kube,
-    references: References,
+    pub(super) references: References,
     choice: Choice,
 }
 
@@ -43,13 +43,14 @@ pub fn run(place: &Place, choice: Choice, screen: &Screen<'_>) -> Result<()> {
     steps::pictures(place, screen, &platform.kube, &demo::gateway(place))
 }
 
-fn demo_of(choice: &Choice) -> Demo {
+pub(super) fn demo_of(choice: &Choice) -> Demo {
     Demo {
         size: choice.size,
         is_minimal: choice.is_minimal,
         has_engines: choice.without_engines().is_none(),
         has_backups: choice.has_backups() && !choice.is_minimal,
         has_node_port: true,
+        has_two_regions: choice.has_two_regions,
     }
 }
 

@@ -40,6 +40,7 @@ pub fn run(place: &Place, flags: &Up, context: &str, screen: &Screen<'_>) -> Res
         has_engines: flags.engines == Some(Switch::On),
         has_backups: flags.backups != Some(Switch::Off),
         has_node_port: false,
+        has_two_regions: false,
     };
     steps::shop(place, screen, &kube, &references, demo)?;
     let forward = Forward::start(&kube)?;

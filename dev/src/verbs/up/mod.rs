@@ -3,6 +3,7 @@
 
 pub mod embedded;
 mod foreign;
+mod regions;
 mod steps;
 
 use anyhow::Result;
@@ -21,6 +22,10 @@ pub struct Up {
     /// Number of nodes in the embedded cluster [default: the previous number; initially 3]
     #[arg(long, value_parser = clap::value_parser!(u8).range(1..=i64::from(MOST_NODES)))]
     pub nodes: Option<u8>,
+    /// With 2, run a tiny demo in two clusters of one node each, with a witness and 60 ms between them [default: the
+    /// previous number; initially 1]
+    #[arg(long, value_parser = clap::value_parser!(u8).range(1..=2), conflicts_with = "context")]
+    pub regions: Option<u8>,
     /// Size of the demo shop [default: the previous size on the embedded cluster; initially small]
     #[arg(long, value_enum)]
     pub size: Option<Size>,
@@ -74,17 +79,23 @@ pub enum Switch {
 
 pub fn run(place: &Place, flags: &Up) -> Result<()> {
     let with = |build: Build| Place { build, ..place.clone() };
-    let elapsed = match &flags.context {
+    match &flags.context {
         Some(context) => {
             let screen = Screen::new(foreign::STEPS);
             let build = if flags.debug { Build::Quick } else { Build::Release };
             foreign::run(&with(build), flags, context, &screen)?;
-            screen.elapsed()
+            conclude(&screen, hints(Some(context), ""));
         }
         None => {
             let _lock = owner::lock(place, flags.take_over)?;
             owner::make_room(place, flags.take_over)?;
             let choice = Choice::make(place, flags)?;
+            if choice.has_two_regions {
+                let screen = Screen::new(regions::STEPS);
+                regions::run(&with(choice.build()), choice, &screen)?;
+                conclude(&screen, regions::hints(place));
+                return Ok(());
+            }
             let screen = Screen::new(embedded::steps(&choice));
             embedded::run(&with(choice.build()), choice, &screen)?;
             if let Some(why) = choice.without_engines() {
@@ -93,15 +104,18 @@ pub fn run(place: &Place, flags: &Up) -> Result<()> {
             if choice.backups.is_none() && !choice.has_backups() {
                 screen_line!("Backups are disabled to save CPU time. ./shop up --backups on enables them.");
             }
-            screen.elapsed()
+            conclude(&screen, hints(None, &demo::gateway(place)));
         }
-    };
-    let time = screen::human(elapsed);
-    screen_line!("\nshop {} is Ready ({time}).  Try:", demo::NAME);
-    for (what, why) in hints(flags.context.as_deref(), &demo::gateway(place)) {
-        screen_line!("{}", format!("  {what:<55}{why}").trim_end());
     }
     Ok(())
+}
+
+fn conclude(screen: &Screen<'_>, hints: Vec<(String, &str)>) {
+    let time = screen::human(screen.elapsed());
+    screen_line!("\nshop {} is Ready ({time}).  Try:", demo::NAME);
+    for (what, why) in hints {
+        screen_line!("{}", format!("  {what:<55}{why}").trim_end());
+    }
 }
 
 /// What to try next, on the cluster the shop is on, with a word why where it is not plain. `gateway` is that of the

@@ -23,7 +23,7 @@ pub type References = BTreeMap<String, String>;
 /// What `./shop env` puts on the PATH.
 const PROGRAMS: [&str; 2] = ["kubectl-shop", "shop-operator"];
 /// Longest wait for a shop on a busy machine.
-const SHOP_LIMIT: Duration = Duration::from_secs(900);
+pub const SHOP_LIMIT: Duration = Duration::from_secs(900);
 
 /// Installs what is missing, and links kubectl and helm into `.shop/bin`. `meanwhile` names other work that has the CPUs.
 pub fn tools(place: &Place, screen: &Screen<'_>, wanted: &[&Tool], meanwhile: Option<&str>) -> Result<()> {

@@ -151,6 +151,7 @@ impl Run<'_> {
         let platform = self.step("cluster", |step| {
             // The demo shop that the end-to-end tests are written for.
             let flags = up::Up {
+                regions: Some(1),
                 size: Some(up::Size::Small),
                 engines: Some(up::Switch::Off),
                 backups: Some(up::Switch::Off),

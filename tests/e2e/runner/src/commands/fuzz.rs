@@ -306,6 +306,7 @@ mod tests {
             checkout: PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("../../.."),
             cache: PathBuf::new(),
             build: Build::Release,
+            site: shop_dev::cluster::site::Site::East,
         };
         let services = documented(&place).unwrap();
         let listed: Vec<&str> = ROLES.iter().map(|(name, _)| *name).collect();

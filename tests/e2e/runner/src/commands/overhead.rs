@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 
 use super::load::{self, ShopLoadArgs};
 use shop_dev::cluster::Cluster;
-use shop_dev::cluster::address::{Node, host_port};
+use shop_dev::cluster::address::host_port;
 use shop_dev::kube::Kube;
 use shop_dev::place::Place;
 use shop_dev::{choice, owner, user};
@@ -115,7 +115,7 @@ fn prepare(place: &Place, kube: &Kube, name: &str) -> Result<String> {
         "jsonpath={.spec.ports[0].nodePort}",
     ])?;
     let port = port.trim().parse().context("the gateway has no node port")?;
-    let gateway = host_port(&Node(1).address_in(choice::family(place)), port);
+    let gateway = host_port(&place.site.first_node().address_in(choice::family(place)), port);
     let label = format!("app.kubernetes.io/instance={name}");
     let pods = run(&[
         "get",

@@ -21,7 +21,7 @@ use crate::act::Admin;
 use crate::fault::Injected;
 pub use kinds::{IN_EVERY_TEST, names};
 use kinds::{Kind, Strike};
-use shop_dev::cluster::address::{Node, host_port};
+use shop_dev::cluster::address::{GATEWAY_PORT, Node, host_port};
 use shop_dev::cluster::{Cluster, cgroup, network};
 use shop_dev::place::Place;
 use shop_dev::shop::demo::{self, NAME};
@@ -306,7 +306,7 @@ impl<'a> Target<'a> {
         let address = node
             .context("there is no other node")?
             .address_in(choice::family(self.admin.place));
-        Ok(format!("http://{}", host_port(&address, demo::NODE_PORT)))
+        Ok(format!("http://{}", host_port(&address, GATEWAY_PORT)))
     }
 
     /// Carries these out, calls `meanwhile` with when the last struck and whether it hit a node, and undoes them.
