@@ -98,15 +98,24 @@ impl Cache {
         self.store(kind).put(shop, name, entry)
     }
 
+    /// Takes in the response to a write, unless the watch has already reported the object's removal.
+    pub fn put_response(&self, kind: KindIndex, object: &DynamicObject) {
+        let (Some(shop), Some(name)) = (shop_of(&object.metadata), object.metadata.name.clone()) else {
+            return;
+        };
+        let (entry, mut store) = (Entry::of(kind, object), self.store(kind));
+        if !store.removals.covers(&object.metadata) {
+            store.put(shop, name, entry);
+        }
+    }
+
     /// Takes this very object out: a successor of the same name may be known before its end is told.
     pub fn remove(&self, kind: KindIndex, meta: &ObjectMeta) -> Option<ShopKey> {
         let shop = shop_of(meta)?;
         let is_it =
             |name: &String, known: &Entry| Some(name) == meta.name.as_ref() && Some(&known.uid) == meta.uid.as_ref();
         let mut store = self.store(kind);
-        if let (Some(name), Some(version)) = (&meta.name, &meta.resource_version) {
-            store.record_removal(&shop, name, version);
-        }
+        store.removals.record(meta);
         store.remove(&shop, is_it).then_some(shop)
     }
 

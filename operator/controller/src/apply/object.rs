@@ -143,7 +143,7 @@ async fn try_to_apply(
         Ok(live) => {
             let (live, mutations) = drift::undo(&api, name, live, &wanted).await;
             let version = live.metadata.resource_version.clone().unwrap_or_default();
-            applier.context.cache.put(kind, &live);
+            applier.context.cache.put_response(kind, &live);
             let admitted = Admitted::new(fingerprint, version, &mutations);
             applier.memory.lock().applied.insert(path(kind, name), admitted);
             applier.context.metrics.writes.with_label_values(&[kind_name]).inc();

@@ -66,6 +66,6 @@ async fn generate(applier: &Applier<'_>, plan: &Wanted, name: &str, mut wanted: 
     let live = values::patch(applier, name, &patch).await;
     let live = live.map_err(|error| refused(&PREREQUISITES.into(), NEW_VALUES, name, &error))?;
     secrets::remember(applier.memory, name, &live);
-    applier.context.cache.put(kind(), &live);
+    applier.context.cache.put_response(kind(), &live);
     Ok(Some(format!("{NEW_VALUES} {name}")))
 }

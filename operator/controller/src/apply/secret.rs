@@ -58,7 +58,7 @@ pub async fn ensure(applier: &Applier<'_>, wanted: &Wanted<'_>) -> Result<Option
     };
     let live = live.map_err(|error| wanted.refused(&error))?;
     secrets::remember(applier.memory, wanted.name, &live);
-    applier.context.cache.put(kind(), &live);
+    applier.context.cache.put_response(kind(), &live);
     applier.context.metrics.writes.with_label_values(&[KIND]).inc();
     if data.keys().any(|key| known.values.contains_key(key)) {
         tell_reverted(applier, KIND, wanted.name, "data").await;

@@ -58,7 +58,7 @@ pub async fn write(applier: &Applier<'_>, name: &str, values: &Values, is_kept: 
     };
     let live = live.map_err(|error| refused(&PREREQUISITES.into(), KIND, name, &error))?;
     secrets::remember(memory, name, &live);
-    context.cache.put(kind(), &live);
+    context.cache.put_response(kind(), &live);
     context.metrics.writes.with_label_values(&[KIND]).inc();
     Ok(Some(format!("{KIND} {name}")))
 }

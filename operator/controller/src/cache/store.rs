@@ -6,7 +6,6 @@ use super::{Entry, Listed, ShopKey};
 use crate::packed::Packed;
 use std::collections::{BTreeMap, HashMap, HashSet, VecDeque};
 use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
-use std::time::Instant;
 
 /// More than are worked on at once.
 pub const OPEN: usize = 6;
@@ -17,6 +16,7 @@ type Objects = BTreeMap<String, Entry>;
 #[derive(Default)]
 pub struct Store {
     pub(super) listed: Listed,
+    pub(super) removals: Removals,
     kind: &'static str,
     shops: BTreeMap<ShopKey, Packed<Objects>>,
     /// The latest first.
@@ -26,7 +26,6 @@ pub struct Store {
     /// Of each pod, by that digest: a hash of its body, and its latest version. Patroni annotates its pod every few
     /// seconds, and with this such an event is dropped without opening the shop.
     pods: HashMap<u64, (u64, u64)>,
-    removals: Removals,
 }
 
 fn digest(shop: &ShopKey, name: &str) -> u64 {
@@ -70,10 +69,6 @@ impl Store {
         if self.is_known_pod(digest(&shop, &name), &entry) {
             return Vec::new();
         }
-        let object = digest(&shop, &name);
-        if !self.digests.contains(&object) && self.removals.covers(object, &entry.resource_version, Instant::now()) {
-            return Vec::new();
-        }
         let mut matters = Vec::new();
         if !self.of(&shop).contains_key(&name) && self.digests.contains(&digest(&shop, &name)) {
             // An object belongs to one shop.
@@ -113,11 +108,6 @@ impl Store {
             known.1 = known.1.max(version);
         }
         version <= known.1
-    }
-
-    /// From now on, this version of the object and all earlier ones are ignored.
-    pub fn record_removal(&mut self, shop: &ShopKey, name: &str, version: &str) {
-        self.removals.record(digest(shop, name), version, Instant::now());
     }
 
     /// Returns whether any was gone.

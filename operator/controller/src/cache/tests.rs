@@ -64,10 +64,11 @@ fn a_late_response_to_a_write_does_not_bring_back_a_deleted_object() {
     let response = object("demo-redis", "10");
     cache.put(kind, &response);
     cache.remove(kind, &object("demo-redis", "11").metadata);
-    assert_eq!(cache.put(kind, &response), []);
+    cache.put_response(kind, &response);
     assert_eq!(cache.names(&demo(), kind), Vec::<String>::new());
     // A watch also reports a removal when an object loses its label, which the operator then restores.
-    assert_eq!(cache.put(kind, &object("demo-redis", "12")), [demo()]);
+    cache.put_response(kind, &object("demo-redis", "12"));
+    assert_eq!(cache.names(&demo(), kind), ["demo-redis"]);
 }
 
 /// Of a StatefulSet that is replaced the successor is known before the watch tells the end.
