@@ -142,6 +142,15 @@ pub fn has_two_regions(place: &Place) -> bool {
     kept(place).unwrap_or(DEFAULT).has_two_regions
 }
 
+/// For the commands that are written for the demo shop in one region.
+pub fn require_one_region(place: &Place) -> Result<(), Failure> {
+    let flags = Up {
+        regions: Some(1),
+        ..Up::default()
+    };
+    choose_regions(kept(place), &flags).map(drop)
+}
+
 pub fn sites(place: &Place) -> &'static [Site] {
     if has_two_regions(place) {
         &Site::ALL
@@ -186,13 +195,14 @@ fn choose_regions(kept: Option<Choice>, flags: &Up) -> Result<Option<Choice>, Fa
     }
     let conflicts = [
         (flags.ipv6, "--ipv6"),
+        (flags.nodes.is_some_and(|nodes| nodes > 1), "--nodes"),
         (flags.size.is_some_and(|size| size != Size::Tiny), "--size"),
         (flags.engines == Some(Switch::On), "--engines on"),
         (flags.backups == Some(Switch::On), "--backups on"),
     ];
     match conflicts.iter().find(|(is_given, _)| *is_given) {
         Some((_, flag)) => Err(Failure::new(
-            "with two regions, the demo is a tiny shop on IPv4, without engines or backups",
+            "each of two regions has one IPv4 node and a tiny shop without engines or backups",
         )
         .way_out(format!("omit {flag}"))),
         None => Ok(kept.or(Some(TWO_REGIONS))),

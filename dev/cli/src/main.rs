@@ -96,6 +96,12 @@ fn run(cli: &Cli) -> anyhow::Result<()> {
         build: choice::build(&found),
         ..found
     };
+    if matches!(
+        cli.verb,
+        Verb::Soak(_) | Verb::Bench(_) | Verb::Overhead(_) | Verb::Browser(_) | Verb::Fuzz(_)
+    ) {
+        choice::require_one_region(&place)?;
+    }
     match &cli.verb {
         Verb::Up(flags) => up::run(&place, flags),
         Verb::Down(flags) => down::run(&place, flags),

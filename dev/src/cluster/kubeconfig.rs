@@ -15,14 +15,17 @@ const CONTEXT: &str = "shop-dev";
 
 /// A kubeconfig for a daemon that holds a certificate.
 pub(super) fn write_for_daemon(file: &Path, folder: &Path, holder: &str, server: &str) -> Result<()> {
-    let config = document(&[Context {
-        name: CONTEXT,
-        cluster: json!({"server": server, "certificate-authority": folder.join("ca.crt")}),
-        user: json!({
-            "client-certificate": folder.join(format!("{holder}.crt")),
-            "client-key": folder.join(format!("{holder}.key")),
-        }),
-    }]);
+    let config = document(
+        &[Context {
+            name: CONTEXT,
+            cluster: json!({"server": server, "certificate-authority": folder.join("ca.crt")}),
+            user: json!({
+                "client-certificate": folder.join(format!("{holder}.crt")),
+                "client-key": folder.join(format!("{holder}.key")),
+            }),
+        }],
+        CONTEXT,
+    );
     std::fs::write(file, serde_json::to_vec_pretty(&config)?)
         .with_context(|| format!("cannot write {}", file.display()))
 }
@@ -42,7 +45,12 @@ pub fn write_for_admin(place: &Place, sites: &[Site], family: Family) -> Result<
             contexts.push(Context { name, cluster, user });
         }
     }
-    user::write_private(&place.kubeconfig(), &serde_json::to_vec_pretty(&document(&contexts))?)
+    // kubectl rewrites the file as YAML when the user chooses a context.
+    let previous = std::fs::read_to_string(place.kubeconfig()).unwrap_or_default();
+    let previous: Value = serde_saphyr::from_str(&previous).unwrap_or_default();
+    let chosen = contexts.iter().find(|it| previous["current-context"] == it.name);
+    let config = document(&contexts, chosen.map_or(CONTEXT, |it| it.name));
+    user::write_private(&place.kubeconfig(), &serde_json::to_vec_pretty(&config)?)
 }
 
 /// The cluster and the user of a kubeconfig that needs no other file.
@@ -62,8 +70,8 @@ pub struct Context<'a> {
     pub user: Value,
 }
 
-/// The first context is the current one. JSON is YAML.
-pub fn document(contexts: &[Context<'_>]) -> Value {
+/// JSON is YAML.
+pub fn document(contexts: &[Context<'_>], current: &str) -> Value {
     let list = |entry: fn(&Context<'_>) -> Value| Value::from_iter(contexts.iter().map(entry));
     json!({
         "apiVersion": "v1",
@@ -71,7 +79,7 @@ pub fn document(contexts: &[Context<'_>]) -> Value {
         "clusters": list(|it| json!({"name": it.name, "cluster": it.cluster})),
         "users": list(|it| json!({"name": it.name, "user": it.user})),
         "contexts": list(|it| json!({"name": it.name, "context": {"cluster": it.name, "user": it.name}})),
-        "current-context": contexts.first().map(|it| it.name),
+        "current-context": current,
     })
 }
 
@@ -107,5 +115,9 @@ mod tests {
             keys(&Site::ALL),
             json!([["shop-dev", "ZWFzdA=="], ["east", "ZWFzdA=="], ["west", "d2VzdA=="]])
         );
+        std::fs::write(place.kubeconfig(), "current-context: west").unwrap();
+        write_for_admin(&place, &Site::ALL, Family::Ipv4).unwrap();
+        let config = std::fs::read_to_string(place.kubeconfig()).unwrap();
+        assert!(config.contains(r#""current-context": "west""#), "{config}");
     }
 }

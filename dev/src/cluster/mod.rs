@@ -70,7 +70,7 @@ impl<'a> Cluster<'a> {
             kubectl: tools::path(place, &list::KUBECTL)?,
             helm: tools::path(place, &list::HELM)?,
             kubeconfig: Some(place.kubeconfig()),
-            context: (place.site != Site::East).then(|| place.site.name().to_owned()),
+            context: choice::has_two_regions(place).then(|| place.site.name().to_owned()),
         })
     }
 

@@ -38,47 +38,45 @@ fn proxies() -> Vec<Value> {
     of_regions.chain([witness]).collect()
 }
 
-/// A region also reaches the registry, which listens on the east's bridge.
+/// Toxiproxy runs on this machine, so a client's packets pass the hook `input`, and the responses `output`.
 fn separation() -> String {
-    let mut rules = vec![
-        format!("add table ip {TABLE}"),
-        format!("flush table ip {TABLE}"),
-        format!("add chain ip {TABLE} forward {{ type filter hook forward priority -1; }}"),
-        format!("add chain ip {TABLE} input {{ type filter hook input priority -1; }}"),
-        format!(
-            "add rule ip {TABLE} input ip daddr {} tcp dport {REGISTRY_PORT} accept",
-            Site::East.router()
-        ),
-    ];
+    let mut rules = vec![format!("add table ip {TABLE}"), format!("flush table ip {TABLE}")];
+    for hook in ["forward", "input", "output"] {
+        rules.push(format!(
+            "add chain ip {TABLE} {hook} {{ type filter hook {hook} priority -1; }}"
+        ));
+    }
+    let (add, registry) = (format!("add rule ip {TABLE}"), Site::East.router());
+    rules.push(format!(
+        "{add} input ip daddr {registry} tcp dport {REGISTRY_PORT} accept"
+    ));
     for site in Site::ALL {
         let (name, bridge) = (site.name(), site.bridge());
         rules.push(format!("add chain ip {TABLE} cut_{name}"));
-        rules.push(format!("add rule ip {TABLE} input jump cut_{name}"));
-        for other in Site::ALL.into_iter().filter(|other| *other != site) {
+        rules.extend(["input", "output"].map(|hook| format!("{add} {hook} jump cut_{name}")));
+        for other in others(site) {
             let (router, theirs) = (other.router(), other.bridge());
-            rules.push(format!(
-                "add rule ip {TABLE} input iifname {bridge} ip daddr {router} drop"
-            ));
-            rules.push(format!(
-                "add rule ip {TABLE} forward iifname {bridge} oifname {theirs} drop"
-            ));
+            rules.push(format!("{add} input iifname {bridge} ip daddr {router} drop"));
+            rules.push(format!("{add} forward iifname {bridge} oifname {theirs} drop"));
         }
     }
     rules.join("\n")
 }
 
-/// Packets are dropped, so neither end of a connection gets an error.
+fn others(site: Site) -> impl Iterator<Item = Site> {
+    Site::ALL.into_iter().filter(move |other| *other != site)
+}
+
+/// Packets are dropped in both directions, so neither end of a connection gets an error.
 fn cut(site: Site) -> String {
-    let (chain, own) = (format!("ip {TABLE} cut_{}", site.name()), site.public_address());
-    let rules = Site::ALL.into_iter().filter(|other| *other != site).map(|other| {
-        format!(
-            "add rule {chain} iifname {} ip daddr {} drop\nadd rule {chain} iifname {} ip daddr {own} drop\n",
-            site.bridge(),
-            other.public_address(),
-            other.bridge()
-        )
-    });
-    format!("flush chain {chain}\n{}", rules.collect::<String>())
+    let chain = format!("ip {TABLE} cut_{}", site.name());
+    let mut rules = vec![format!("flush chain {chain}")];
+    for (client, server) in others(site).flat_map(|other| [(site, other), (other, site)]) {
+        let (bridge, address) = (client.bridge(), server.public_address());
+        rules.push(format!("add rule {chain} iifname {bridge} ip daddr {address} drop"));
+        rules.push(format!("add rule {chain} oifname {bridge} ip saddr {address} drop"));
+    }
+    rules.join("\n")
 }
 
 fn nft(rules: &str) -> Result<()> {
@@ -99,7 +97,7 @@ pub fn is_cut(site: Site) -> bool {
     rules.is_ok_and(|rules| rules.contains("drop"))
 }
 
-/// Ends every cut. The bridges of all sites must exist.
+/// Ends every cut. The witness's bridge must exist.
 pub fn ensure(place: &Place) -> Result<()> {
     nft(&separation())?;
     for site in Site::ALL {

@@ -9,6 +9,7 @@ use crate::cluster::address::{API_PORT, GATEWAY_PORT, LINK_PORT};
 use crate::cluster::site::Site;
 use crate::cluster::{Cluster, kubeconfig, pki};
 use crate::kube::{self, Kube};
+use crate::owner;
 use crate::place::Place;
 use crate::wait::Look;
 
@@ -76,11 +77,14 @@ fn witness_kubeconfig(place: &Place) -> Result<Value> {
     let server = format!("https://{}:{API_PORT}", Site::Witness.public_address());
     let (mut cluster, user) = kubeconfig::embedded_credentials(&place.at(Site::Witness).pki(), &server, pki::REGIONS)?;
     cluster["tls-server-name"] = json!("kubernetes");
-    let mut config = kubeconfig::document(&[kubeconfig::Context {
-        name: WITNESS,
-        cluster,
-        user,
-    }]);
+    let mut config = kubeconfig::document(
+        &[kubeconfig::Context {
+            name: WITNESS,
+            cluster,
+            user,
+        }],
+        WITNESS,
+    );
     config["contexts"][0]["context"]["namespace"] = json!(WITNESS);
     Ok(config)
 }
@@ -110,7 +114,7 @@ pub fn at_active(place: &Place) -> Place {
         let region = &shop["status"]["region"];
         region["epoch"].as_u64().filter(|_| region["phase"] == "Active")
     };
-    if choice::has_two_regions(place) && epoch(Site::West) > epoch(Site::East) {
+    if choice::has_two_regions(place) && owner::running(place).is_ok() && epoch(Site::West) > epoch(Site::East) {
         place.at(Site::West)
     } else {
         place.clone()

@@ -133,13 +133,14 @@ impl Fixture {
         // The lock is fair: a test that runs alone and queues behind this one would keep all others out until both have ended.
         tokio::time::sleep(ALONE_FIRST / 2).await;
         let exclusive = Exclusive(CLUSTER.write().await);
-        self.in_new_namespace(name, async |cluster, namespace| {
+        let tested = caught(self.in_new_namespace(name, async |cluster, namespace| {
             let shop = Shop::tiny(&cluster, &namespace, change);
             self.test_on(&shop, |shop| test(shop, exclusive)).await;
-        })
+        }))
         .await;
         // Another shop can use the CPU time that this one has left.
         TINY_SHOP.add_permits(1);
+        tested.unwrap_or_else(|panic| resume_unwind(panic));
     }
 
     /// The tiny shop that the promises of [`LIFE`] share. `Shop::comes_up` makes it, or changes what the test before

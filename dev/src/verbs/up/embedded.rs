@@ -5,6 +5,7 @@ use std::sync::mpsc::{Receiver, channel};
 
 use anyhow::Result;
 
+use super::regions;
 use super::steps::{self, References};
 use crate::choice::Choice;
 use crate::cluster::addon_images::AddonImages;
@@ -55,7 +56,7 @@ pub(super) fn demo_of(choice: &Choice) -> Demo {
 }
 
 impl Platform {
-    /// The four steps before the shop, with all images but the `skipped`. The caller holds the lock.
+    /// The four steps before the shop, or five with two regions, with all images but the `skipped`. The caller holds the lock.
     pub fn start(place: &Place, choice: Choice, skipped: &[&'static str], screen: &Screen<'_>) -> Result<Platform> {
         // The tools and the cluster read their version and their addresses there.
         choice.keep(place)?;
@@ -76,6 +77,9 @@ impl Platform {
             }
             steps::images(place, step, REGISTRY, skipped)
         })?;
+        if choice.has_two_regions {
+            regions::start_witness_and_wire(place, choice, screen)?;
+        }
         screen.step("cluster", |step| {
             cluster.start_nodes_and_control_plane(&|text| step.say(text))?;
             cluster.start_addon(&addons::DNS_AND_STORAGE, &|text| step.say(text))?;

@@ -24,7 +24,7 @@ pub const STEPS: usize = 8;
 pub fn run(place: &Place, choice: Choice, screen: &Screen<'_>) -> Result<()> {
     let demo = demo_of(&choice);
     let platform = Platform::start(place, choice, &demo.unused_images(), screen)?;
-    let [west, witness] = [Site::West, Site::Witness].map(|site| place.at(site));
+    let west = place.at(Site::West);
     screen.step("west", |step| {
         let cluster = Cluster::new(&west, choice.nodes)?;
         cluster.start_nodes_and_control_plane(&|text| step.say(text))?;
@@ -32,16 +32,6 @@ pub fn run(place: &Place, choice: Choice, screen: &Screen<'_>) -> Result<()> {
         step.say("installing the operator");
         install::ensure(&west, &Cluster::kube(&west)?, &platform.references)?;
         Ok(((), "a second cluster with its own operator".into()))
-    })?;
-    screen.step("witness", |step| {
-        Cluster::new(&witness, choice.nodes)?.start_nodes_and_control_plane(&|text| step.say(text))?;
-        regions::prepare_witness(&Cluster::kube(&witness)?)?;
-        tools::ensure(place, &[&list::TOXIPROXY], &place.log("tools"), &|text| step.say(text))?;
-        wire::ensure(place)?;
-        Ok((
-            (),
-            format!("a round trip of {} ms between the sites", wire::ROUND_TRIP_MS),
-        ))
     })?;
     let active = screen.step("shop", |step| {
         apply(place, demo)?;
@@ -55,7 +45,24 @@ pub fn run(place: &Place, choice: Choice, screen: &Screen<'_>) -> Result<()> {
     screen.step("test order", |step| {
         step.say("placing the order");
         let order = test_order::place(&Cluster::kube(&place.at(active))?, &demo::gateway(&place.at(standby)))?;
+        // After a restart, the status is the one from before it until the operators have caught up.
+        wait_until_protected(place, step, &platform.references)?;
         Ok(((), format!("through the gateway of {}: {order}", standby.name())))
+    })
+}
+
+/// Comes before the regions' clusters, in which a shop may resume as soon as they start.
+pub fn start_witness_and_wire(place: &Place, choice: Choice, screen: &Screen<'_>) -> Result<()> {
+    let witness = place.at(Site::Witness);
+    screen.step("witness", |step| {
+        Cluster::new(&witness, choice.nodes)?.start_nodes_and_control_plane(&|text| step.say(text))?;
+        regions::prepare_witness(&Cluster::kube(&witness)?)?;
+        tools::ensure(place, &[&list::TOXIPROXY], &place.log("tools"), &|text| step.say(text))?;
+        wire::ensure(place)?;
+        Ok((
+            (),
+            format!("a round trip of {} ms between the sites", wire::ROUND_TRIP_MS),
+        ))
     })
 }
 
