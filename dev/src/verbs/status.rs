@@ -4,10 +4,11 @@ use anyhow::Result;
 
 use crate::choice;
 use crate::cluster::site::Site;
-use crate::cluster::{Cluster, network, wire};
+use crate::cluster::{Cluster, network, records, wire};
 use crate::kube;
 use crate::owner;
 use crate::place::Place;
+use crate::tools::list;
 
 pub fn run(place: &Place) -> Result<()> {
     let owner = owner::running(place)?;
@@ -16,10 +17,15 @@ pub fn run(place: &Place) -> Result<()> {
     }
     for site in Site::ALL {
         let place = place.at(site);
+        let name = site.name();
+        if records().alive(&site.qualify(list::API_SERVER.name)).is_none() {
+            screen_line!("Site {name}: stopped; ./shop site start {name} starts it");
+            continue;
+        }
         let is_running = Cluster::kube(&place)?.ready();
         let state = if is_running { "running" } else { "not responding" };
         let cut = if wire::is_cut(site) { ", cut" } else { "" };
-        screen_line!("Site {}: {state}{cut}", site.name());
+        screen_line!("Site {name}: {state}{cut}");
         if is_running && site != Site::Witness {
             show_cluster(&place, owner.nodes)?;
             screen_line!("");

@@ -86,7 +86,8 @@ impl Platform {
             if !choice.is_minimal {
                 start_metrics_server(&cluster, step)?;
             }
-            Ok(((), format!("{} nodes Ready", cluster.count)))
+            let nodes = if cluster.count == 1 { "node" } else { "nodes" };
+            Ok(((), format!("{} {nodes} Ready", cluster.count)))
         })?;
         let kube = Cluster::kube(place)?;
         steps::operator(place, screen, &kube, &references)?;
