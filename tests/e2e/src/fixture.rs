@@ -2,8 +2,8 @@
 //! in a namespace of its own. Whatever happens in the test, the namespace is removed or the demo shop's spec is put
 //! back; then the panic goes on.
 //!
-//! On each of the three kinds one test runs at a time, and a second tiny shop can follow an exclusive start. What concerns
-//! the operator itself or the whole cluster runs `alone`. Nothing hangs: a test has 10 minutes unless it asks for more, and all of them together have [`RUN`].
+//! On each of the three kinds one test runs at a time; what concerns the operator itself or the whole cluster runs
+//! `alone`. Nothing hangs: a test has 10 minutes unless it asks for more, and all of them together have [`RUN`].
 
 use std::any::Any;
 use std::future::Future;
@@ -133,14 +133,11 @@ impl Fixture {
         // The lock is fair: a test that runs alone and queues behind this one would keep all others out until both have ended.
         tokio::time::sleep(ALONE_FIRST / 2).await;
         let exclusive = Exclusive(CLUSTER.write().await);
-        let tested = caught(self.in_new_namespace(name, async |cluster, namespace| {
+        self.in_new_namespace(name, async |cluster, namespace| {
             let shop = Shop::tiny(&cluster, &namespace, change);
             self.test_on(&shop, |shop| test(shop, exclusive)).await;
-        }))
+        })
         .await;
-        // Another shop can use the CPU time that this one has left.
-        TINY_SHOP.add_permits(1);
-        tested.unwrap_or_else(|panic| resume_unwind(panic));
     }
 
     /// The tiny shop that the promises of [`LIFE`] share. `Shop::comes_up` makes it, or changes what the test before

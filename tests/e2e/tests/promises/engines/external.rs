@@ -1,6 +1,6 @@
 //! A shop uses a Kafka and an OpenSearch that it does not run. They belong to a second shop, whose services are not used.
 
-use super::{are_well, learning, search};
+use super::{JAVA_SERVERS, are_well, learning, search};
 use k8s_openapi::api::core::v1::Secret;
 use kube::api::{Patch, PatchParams};
 use serde_json::json;
@@ -25,6 +25,7 @@ async fn a_shop_streams_to_and_searches_in_external_engines() {
     let mut open = super::spec();
     (open["tls"], open["networkPolicy"]) = (json!({"enabled": false}), json!({"enabled": false}));
     let test = async |provider: Shop| {
+        let _turn = JAVA_SERVERS.lock().await;
         let namespace = provider.namespace();
         let at = |engine: &str, port: u16| format!("tiny-{engine}.{namespace}.svc:{port}");
         let login = json!({"name": "login"});

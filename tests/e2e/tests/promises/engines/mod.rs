@@ -23,6 +23,9 @@ use std::time::{Duration, Instant};
 const BOTH: [&str; 2] = ["kafka", "opensearch"];
 const PODS: &str = "app.kubernetes.io/component in (kafka, opensearch)";
 
+/// While the Java servers of one test start on two cores, the requests of another time out at the gateway.
+static JAVA_SERVERS: tokio::sync::Mutex<()> = tokio::sync::Mutex::const_new(());
+
 fn spec() -> Value {
     let small = json!({"requests": {"cpu": "100m"}});
     let subscribers = json!([{"name": "erp", "topics": ["shop.orders"]}]);
@@ -72,8 +75,9 @@ async fn are_well(shop: &Shop, after: &str, nodes: usize, former: &[String]) {
 async fn a_shop_gains_them_and_parts_with_them() {
     // The shared shop is one process already, and merging a second null would undo that.
     let sections = Value::from_iter(BOTH.map(|name| (name, spec()[name].take())));
-    minutes(12)
+    minutes(18)
         .with_shared_shop("engines", sections, |shop| async move {
+            let _turn = JAVA_SERVERS.lock().await;
             shop.comes_up().await;
             are_well(&shop, "they were added", 1, &[]).await;
             tokio::join!(search::finds(&shop), async {
